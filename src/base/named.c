@@ -1,0 +1,72 @@
+/* named.c - from a model's name to its file or folder. */
+#include "orw/named.h"
+
+#include <ctype.h>
+#include <string.h>
+#include <sys/stat.h>
+
+bool orw_model_is_bare_name(const char *text) {
+    for (const char *c = text; *c; c++)
+        if (!isalnum((unsigned char)*c) && *c != '-' && *c != '_') return false;
+    return *text;
+}
+
+/* OWNER/NAME, as the Hugging Face Hub names a repository. */
+static bool is_repository(const char *text) {
+    const char *slash = strchr(text, '/');
+    return slash && isalnum((unsigned char)*text) && isalnum((unsigned char)slash[1]) && !strchr(slash + 1, '/');
+}
+
+static bool is_folder(const char *path) {
+    struct stat about;
+    return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
+}
+
+static bool find(const char *name, const char *ending, bool (*is)(const char *), char path[ORW_OUTPUT]) {
+    char below[ORW_OUTPUT];
+    if (snprintf(below, sizeof below, "models/%s%s", name, ending) >= (int)sizeof below) return false;
+    for (int i = 0; orw_data_place(i, below, path, ORW_OUTPUT); i++)
+        if (is(path)) return true;
+    return false;
+}
+
+static bool find_model(const char *name, char path[ORW_OUTPUT]) {
+    return find(name, ".h5", orw_file_exists, path) || find(name, "", is_folder, path);
+}
+
+/* data/fetch knows a name by its list of files. */
+static bool can_be_fetched(const char *name) {
+    char list[ORW_OUTPUT];
+    return find(name, ".files", orw_file_exists, list);
+}
+
+static orw_status refuse_unfetched(const char *name) {
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: this model is not there yet: `data/fetch %s` gets it (installed: `orw fetch %s`)", name, name,
+                     name);
+}
+
+orw_status orw_model_by_name(const char *name, char path[ORW_OUTPUT]) {
+    char places[3 * ORW_OUTPUT];
+    if (find_model(name, path)) return ORW_OK;
+    if (can_be_fetched(name)) return refuse_unfetched(name);
+    orw_data_places("models", places, sizeof places);
+    return orw_error(ORW_ERR_INPUT, "%s.h5: not found: expected it in one of %s", name, places);
+}
+
+orw_status orw_model_locate(const char *text, char path[ORW_OUTPUT]) {
+    if (!orw_file_exists(text) && (orw_model_is_bare_name(text) || is_repository(text))) {
+        if (find_model(text, path)) return ORW_OK;
+        if (can_be_fetched(text)) return refuse_unfetched(text);
+    }
+    if (snprintf(path, ORW_OUTPUT, "%s", text) < ORW_OUTPUT) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "found a path of %zu characters, expected fewer than %d", strlen(text), ORW_OUTPUT);
+}
+
+orw_status orw_model_folder(const char *text, char path[ORW_OUTPUT]) {
+    ORW_CALL(orw_model_locate(text, path));
+    if (is_folder(path)) return ORW_OK;
+    if (orw_file_exists(path)) return orw_error(ORW_ERR_INPUT, "%s: a file, expected a model's folder", path);
+    return orw_error(ORW_ERR_INPUT, "%s: no such folder, and no model of that name (`data/fetch %s` %s)", text,
+                     is_repository(text) ? text : "--help", is_repository(text) ? "gets it" : "lists the names");
+}
