@@ -1,5 +1,13 @@
-# scaling.awk - the cost model of SCALING.md: awk -f src/parallel/scaling.awk [-v NAME=VALUE ...] /dev/null prints its tables from the
+# scaling.awk - the cost model of docs/performance.md: awk -f src/parallel/scaling.awk [-v NAME=VALUE ...] /dev/null prints its tables from the
 # inputs below, all measured on one machine but those of the network. Put yours in their place: `orw bench` measures them.
+#
+# Seconds on an AMD EPYC (AVX-512, 113 GFLOP/s a core), medians:
+#   forward                      one image: orw bench --filter unet --batch 1
+#   train_sample, train_fixed    per image and per shard, from the same at --batch 4 and --batch 1, without adam
+#   adam, average, add           orw_optimiser_step, orw_moving_average, clearing and adding a vector; best of 5
+#   memory_rate, memory_latency  orw bench --filter allreduce on 2 ranks; assumed to hold for all ranks of a node
+#   disk_rate                    902 MB written and synced
+# steps, the batch and the checkpoints' intervals are those of experiments/target_image/paper.conf.
 
 function input(name, value) { return name == "" ? value : name }
 

@@ -1,12 +1,13 @@
-# scaling.t - the tables in src/parallel/SCALING.md are those that its model prints, and the model's limits are right.
+# scaling.t - the rows on scaling in docs/performance.md are those that its model prints, and the model's limits are right.
 . "$ORW_ROOT/tests/tap.sh"
 model=$ORW_ROOT/src/parallel/scaling.awk
-page=$ORW_ROOT/src/parallel/SCALING.md
+page=$ORW_ROOT/docs/performance.md
 
 run awk -f "$model" /dev/null
 is "$status:$err" "0:" "the model runs"
 printed=$(printf '%s\n' "$out" | grep '^| [0-9]')
-is "$(grep '^| [0-9]' "$page")" "$printed" "the page has its rows"
+is "$(sed -n '/^## Scaling/,/^## /p' "$page" | grep '^| [0-9]')" "$(printf '%s\n' "$printed" | sed -n '1p;4p;8p')" "the page has its rows"
+like "$(cat "$page")" "to $(printf '%s\n' "$printed" | sed -n 12p | cut -d '|' -f 10 | tr -d ' ') efficiency on 64 ranks" "and its figure for pre-training"
 is "$(printf '%s\n' "$printed" | grep -c '| 1024 | 1024 |')" 4 "up to 1,024 ranks"
 # Nothing but the passes: they are shared out completely.
 is "$(awk -v network_rate=1e30 -v memory_rate=1e30 -v memory_latency=0 -v network_latency=0 -v disk_rate=1e30 -v steps=100000 -f "$model" /dev/null |
