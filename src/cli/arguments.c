@@ -1,5 +1,6 @@
 /* arguments.c - options and operands of the commands, read alike and refused alike. */
 #include "cli.h"
+#include "orw/named.h"
 #include "orw/store.h"
 
 #include <errno.h>
@@ -106,6 +107,19 @@ static orw_status add_text(orw_cli_texts *texts, const char *text, const char *n
     return ORW_OK;
 }
 
+orw_status orw_cli_model(const char **word) {
+    static orw_dictionary *paths;
+    char path[ORW_OUTPUT];
+    if (!paths) ORW_CALL(orw_dictionary_create(&paths));
+    if (!orw_dictionary_get(paths, *word)) {
+        ORW_CALL(orw_model_locate(*word, path));
+        if (strcmp(path, *word) == 0) return ORW_OK;
+        ORW_CALL(orw_dictionary_set(paths, *word, "%s", path));
+    }
+    *word = orw_dictionary_get(paths, *word);
+    return ORW_OK;
+}
+
 /* The option at argv[*i], --NAME VALUE or --NAME=VALUE; *i moves over its value. */
 static orw_status read_option(int argc, char **argv, int *i, const orw_cli_option *options) {
     const orw_cli_option *option = options;
@@ -126,7 +140,7 @@ static orw_status read_option(int argc, char **argv, int *i, const orw_cli_optio
     if (option->type == ORW_CLI_INT) return read_int(value, option);
     if (option->type == ORW_CLI_TEXTS) return add_text(option->value, value, option->name);
     *(const char **)option->value = value;
-    return ORW_OK;
+    return option->type == ORW_CLI_MODEL ? orw_cli_model(option->value) : ORW_OK;
 }
 
 orw_status orw_cli_read(int argc, char **argv, const char *usage, const orw_cli_option *options, int least, int most,

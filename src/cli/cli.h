@@ -33,7 +33,13 @@ typedef struct orw_cli_texts {
 /* One option of a command: --NAME, or --NAME VALUE, or --NAME=VALUE. A list ends with a NULL name. */
 typedef struct orw_cli_option {
     const char *name; /* with its dashes */
-    enum { ORW_CLI_SWITCH, ORW_CLI_TEXT, ORW_CLI_INT, ORW_CLI_TEXTS } type;
+    enum {
+        ORW_CLI_SWITCH,
+        ORW_CLI_TEXT,
+        ORW_CLI_INT,
+        ORW_CLI_TEXTS,
+        ORW_CLI_MODEL /* a text, through orw_cli_model */
+    } type;
     void *value;          /* bool, const char *, int or orw_cli_texts: set when the option is given */
     int minimum, maximum; /* ORW_CLI_INT */
 } orw_cli_option;
@@ -48,6 +54,8 @@ typedef struct orw_cli_operands {
  * refused with the nearest known one, a number of operands outside of [least, most] with the usage's first line. */
 orw_status orw_cli_read(int argc, char **argv, const char *usage, const orw_cli_option *options, int least, int most,
                         orw_cli_operands *operands);
+/* Where *word is the name of a model (orw_model_locate), it becomes its path, which lives as long as the arguments. */
+orw_status orw_cli_model(const char **word);
 /* Whether --help is among the arguments; if so the usage has been printed. */
 bool orw_cli_help(int argc, char **argv, const char *usage);
 /* A command from its arguments to its exit status: help, or what `answer` does about the request that the options have

@@ -1,9 +1,9 @@
 /* diffusers.c - reading config.json of diffusers' SD3Transformer2DModel and AutoencoderKL, writing the first. */
 #include "diffusers.h"
-#include "orw/store.h"
+#include "orw/diffusion.h"
+#include "orw/pipeline.h"
 
 #include <jansson.h>
-#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,41 +18,6 @@ static const struct {
     const char *const *dropped;
 } classes[] = {{CLASS, nothing}, {"AutoencoderKL", encoder}};
 
-/* [1, 2] -> "1,2"; ["a", "b"] -> "a,b"; [] -> "none". */
-static orw_status list_text(const char *path, const char *key, const json_t *list, char text[512]) {
-    size_t used = 0, i;
-    const json_t *item;
-    snprintf(text, 512, "none");
-    json_array_foreach(list, i, item) {
-        json_int_t number = json_integer_value(item);
-        const char *word = json_string_value(item);
-        if (word && strlen(word) < 64 && used < 400) {
-            used += (size_t)snprintf(text + used, 512 - used, i ? ",%s" : "%s", word);
-            continue;
-        }
-        if (!json_is_integer(item) || number < 0 || number > INT_MAX || used > 480)
-            return orw_error(ORW_ERR_INPUT, "%s: %s: a list of other things than few integers found", path, key);
-        used += (size_t)snprintf(text + used, 512 - used, i ? ",%d" : "%d", (int)number);
-    }
-    return ORW_OK;
-}
-
-static orw_status value_text(const char *path, const char *key, const json_t *value, char text[512]) {
-    if (json_is_null(value))
-        snprintf(text, 512, "none");
-    else if (json_is_array(value))
-        return list_text(path, key, value, text);
-    else if (json_is_string(value))
-        snprintf(text, 512, "%s", json_string_value(value));
-    else if (json_is_boolean(value))
-        snprintf(text, 512, "%s", json_is_true(value) ? "true" : "false");
-    else if (json_is_number(value))
-        snprintf(text, 512, "%.9g", json_number_value(value));
-    else
-        return orw_error(ORW_ERR_INPUT, "%s: %s: an object found, expected a number, a text or a list", path, key);
-    return ORW_OK;
-}
-
 static bool listed(const char *const *list, const char *key) {
     for (; *list; list++)
         if (strcmp(*list, key) == 0) return true;
@@ -63,17 +28,22 @@ static orw_status take(const char *path, json_t *config, orw_dictionary *descrip
     const char *class = json_string_value(json_object_get(config, "_class_name")), *key;
     size_t which = 0;
     json_t *value;
+    if (class && strcmp(class, "UNet2DModel") == 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: _class_name UNet2DModel found, which needs its scheduler: expected the pipeline's folder "
+                         "in place of the file of weights",
+                         path);
     while (which < sizeof classes / sizeof *classes && class && strcmp(class, classes[which].name) != 0) which++;
     if (!class || which == sizeof classes / sizeof *classes)
         return orw_error(ORW_ERR_INPUT, "%s: _class_name %s found, expected %s or %s", path, class ? class : "missing",
                          classes[0].name, classes[1].name);
     ORW_CALL(orw_dictionary_set(description, "model", "diffusers.%s", class));
     json_object_foreach(config, key, value) {
-        char text[512];
+        char text[ORW_JSON_TEXT];
         if (key[0] == '_' || listed(classes[which].dropped, key)) continue;
         if (strncmp(key, "latents_", 8) == 0 && json_is_null(value))
             continue; /* a mean or deviation of its own: none */
-        ORW_CALL(value_text(path, key, value, text));
+        ORW_CALL(orw_json_as_text(path, key, value, text));
         ORW_CALL(orw_dictionary_set(description, key, "%s", text));
     }
     return ORW_OK;
@@ -143,6 +113,7 @@ static json_t *make_config(const orw_dictionary *description) {
 
 orw_status orw_diffusers_write(const char *path, const orw_network *network) {
     const orw_dictionary *description = orw_network_description(network);
+    if (orw_network_is_diffusion(network)) return orw_pipeline_save_config(path, network);
     if (strcmp(orw_network_kind(network), "mmdit") != 0)
         return orw_error(ORW_ERR_INPUT, "--config: the model is a %s, expected a mmdit", orw_network_kind(network));
     if (orw_network_condition_width(network))

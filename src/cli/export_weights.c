@@ -1,5 +1,5 @@
 /* export_weights.c - `orw export-weights`: a model file as safetensors, for PyTorch and everybody else. */
-#include "orw/store.h"
+#include "orw/pipeline.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -16,6 +16,7 @@ static const char usage[] =
     "\n"
     "  net.load_state_dict(safetensors.torch.load_file(\"OUT.safetensors\"))\n"
     "\n"
+    "With OUT/ in place of a file, a UNet2DModel becomes a folder for diffusers' DDPMPipeline.from_pretrained.\n"
     "The weights are the ones that the suite samples from: model.h5 and policy.h5 hold moving averages (pretrain.ema,\n"
     "behaviour.ema), unless these keys were 0.\n"
     "\n"
@@ -58,7 +59,14 @@ typedef struct request {
     bool adapters, peft, merge;
 } request;
 
+static bool wants_folder(const request *r) {
+    return *r->out && r->out[strlen(r->out) - 1] == '/';
+}
+
 static orw_status choose_places(request *r) {
+    if (wants_folder(r))
+        return r->config ? orw_error(ORW_ERR_INPUT, "--config: not with a folder, %s, which has its own", r->out)
+                         : ORW_OK;
     const char *const inputs[] = {r->path, r->base ? r->base : r->path, NULL};
     ORW_CALL(orw_cli_output(r->out, inputs, r->out_place));
     if (!r->config) return ORW_OK;
@@ -87,6 +95,7 @@ static orw_status merge(orw_network **network, float **values) {
 
 static orw_status write_files(const request *r, const orw_network *network, const float *values,
                               const orw_dictionary *metadata) {
+    if (wants_folder(r)) return orw_pipeline_save(r->out, network, values, metadata);
     if (r->config) ORW_CALL(orw_diffusers_write(r->config_place, network));
     if (r->peft) return orw_adapters_save_peft(r->out_place, network, values, metadata);
     if (r->adapters) return orw_adapters_save(r->out_place, network, values, metadata);
@@ -129,6 +138,7 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
     request *r = context;
     r->path = operands->words[0];
     r->out = operands->words[1];
+    ORW_CALL(orw_cli_model(&r->path));
     ORW_CALL(choose_places(r));
     return export_weights(r);
 }
@@ -138,6 +148,6 @@ int orw_cli_export_weights(int argc, char **argv) {
     const orw_cli_option options[] = {
         {"--adapters", ORW_CLI_SWITCH, &r.adapters, 0, 0}, {"--peft", ORW_CLI_SWITCH, &r.peft, 0, 0},
         {"--merge", ORW_CLI_SWITCH, &r.merge, 0, 0},       {"--config", ORW_CLI_TEXT, &r.config, 0, 0},
-        {"--base", ORW_CLI_TEXT, &r.base, 0, 0},           {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+        {"--base", ORW_CLI_MODEL, &r.base, 0, 0},          {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 2, 2, answer, &r);
 }

@@ -8,6 +8,7 @@
 #include "diffusers.h"
 #include "folder.h"
 #include "orw/data.h"
+#include "pipeline.h"
 #include "stability.h"
 
 static const char usage[] =
@@ -18,6 +19,7 @@ static const char usage[] =
     "\n"
     "  FILE.safetensors             tensors of dtype F32, F16 or BF16 (they become float32)\n"
     "  FILE.safetensors.index.json  the same in several files\n"
+    "  DIR                          a UNet2DModel of diffusers with its scheduler, as a DDPMPipeline is saved\n"
     "  DIR                          a Stable Diffusion 3 or 3.5 of diffusers: its transformer/ and the shift of "
     "scheduler/;\n"
     "                               the decoder in vae/ goes to OUT.decoder.h5\n"
@@ -313,8 +315,9 @@ static orw_status import_folder(request *r) {
         return orw_error(ORW_ERR_INPUT, "%s: a folder, expected no %s", r->path, r->config ? "--config" : "--base");
     ORW_CALL(orw_folder_find(r->path, "transformer", &part, &found));
     if (!found)
-        return orw_error(ORW_ERR_INPUT, "%s: a folder without transformer/, expected a Stable Diffusion 3 of diffusers",
-                         r->path);
+        return orw_error(
+            ORW_ERR_INPUT,
+            "%s: a folder without transformer/, expected a Stable Diffusion 3 of diffusers, or a UNet2DModel", r->path);
     ORW_CALL(orw_folder_find(r->path, "vae", &vae, &decodes));
     if (orw_folder_scheduler(r->path, scheduler)) r->scheduler = scheduler;
     r->path = part.weights;
@@ -339,15 +342,22 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
     request *r = context;
     r->path = operands->words[0];
     r->out = operands->words[1];
+    ORW_CALL(orw_cli_model(&r->path));
     const char *const inputs[] = {r->path, r->base ? r->base : r->path, r->config ? r->config : r->path, NULL};
     ORW_CALL(orw_cli_output(r->out, inputs, r->place));
+    if (orw_is_pipeline(r->path)) {
+        if (r->config || r->base || r->height || r->width || r->shift)
+            return orw_error(ORW_ERR_INPUT, "%s: the folder of a U-Net says all about it, expected no options",
+                             r->path);
+        return orw_cli_pipeline_import(r->path, r->out);
+    }
     return orw_is_folder(r->path) ? import_folder(r) : import_file(r);
 }
 
 int orw_cli_import(int argc, char **argv) {
     request r = {0};
     const orw_cli_option options[] = {
-        {"--config", ORW_CLI_TEXT, &r.config, 0, 0}, {"--base", ORW_CLI_TEXT, &r.base, 0, 0},
+        {"--config", ORW_CLI_TEXT, &r.config, 0, 0}, {"--base", ORW_CLI_MODEL, &r.base, 0, 0},
         {"--height", ORW_CLI_TEXT, &r.height, 0, 0}, {"--width", ORW_CLI_TEXT, &r.width, 0, 0},
         {"--shift", ORW_CLI_TEXT, &r.shift, 0, 0},   {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 2, 2, answer, &r);

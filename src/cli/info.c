@@ -14,6 +14,7 @@
 #include <string.h>
 #include <zlib.h>
 
+#include "pipeline.h"
 #include "table.h"
 
 static const char usage[] =
@@ -239,7 +240,11 @@ static orw_status describe_build(void) {
 static orw_status answer(void *unused, const orw_cli_operands *files) {
     (void)unused;
     if (files->count == 0) return describe_build();
-    for (int i = 0; i < files->count; i++) ORW_CALL(describe_file(files->words[i]));
+    for (int i = 0; i < files->count; i++) {
+        const char *path = files->words[i];
+        ORW_CALL(orw_cli_model(&path));
+        ORW_CALL(orw_is_pipeline(path) ? orw_cli_pipeline_info(path) : describe_file(path));
+    }
     return ORW_OK;
 }
 

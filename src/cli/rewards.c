@@ -83,21 +83,22 @@ static orw_status load_model(orw_cli_scorer *scorer, const char *text, int m) {
     for (int before = 0; before < m; before++)
         if (strcmp(scorer->role_text[before], scorer->role_text[m]) == 0)
             return orw_error(ORW_ERR_INPUT, "--model: found two models for %s, expected one", scorer->role_text[m]);
-    ORW_CALL(orw_model_load(equals + 1, &model->network, &model->values, model->digest));
+    const char *path = equals + 1;
+    ORW_CALL(orw_cli_model(&path));
+    ORW_CALL(orw_model_load(path, &model->network, &model->values, model->digest));
     if (strcmp(orw_network_kind(model->network), kind_of(scorer->role_text[m])) != 0)
-        return orw_error(ORW_ERR_INPUT, "--model: %s holds a %s, expected a %s", equals + 1,
-                         orw_network_kind(model->network), kind_of(scorer->role_text[m]));
+        return orw_error(ORW_ERR_INPUT, "--model: %s holds a %s, expected a %s", path, orw_network_kind(model->network),
+                         kind_of(scorer->role_text[m]));
     orw_network_shape(model->network, &height, &width, &channels);
     if (height != data->height || width != data->width || channels != data->channels)
         return orw_error(ORW_ERR_INPUT, "--model: %s is for images of %d x %d x %d, but those of %s are %d x %d x %d",
-                         equals + 1, height, width, channels, data->name, data->height, data->width, data->channels);
+                         path, height, width, channels, data->name, data->height, data->width, data->channels);
     const bool reads_scenes = strcmp(kind_of(scorer->role_text[m]), "detector") == 0;
     const int condition = reads_scenes ? ORW_CAPTION_TOKENS : orw_network_condition_width(model->network);
     if (condition && scorer->host.captions && condition != scorer->host.condition_width)
-        return orw_error(ORW_ERR_INPUT, "--model: %s takes captions of %d tokens, but those of %s have %d", equals + 1,
+        return orw_error(ORW_ERR_INPUT, "--model: %s takes captions of %d tokens, but those of %s have %d", path,
                          condition, data->name, scorer->host.condition_width);
-    if (condition == ORW_CLASS_TOKENS && scorer->host.captions)
-        ORW_CALL(check_encoder(equals + 1, model->network, data));
+    if (condition == ORW_CLASS_TOKENS && scorer->host.captions) ORW_CALL(check_encoder(path, model->network, data));
     scorer->roles[m] = scorer->role_text[m];
     return ORW_OK;
 }

@@ -58,6 +58,7 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
     request *r = context;
     r->path = operands->words[0];
     r->out = operands->words[1];
+    ORW_CALL(orw_cli_model(&r->path));
     const char *const inputs[] = {r->path, NULL};
     ORW_CALL(orw_cli_output(r->out, inputs, r->place));
     return round_model(r);

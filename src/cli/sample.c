@@ -17,7 +17,7 @@ static const char usage[] =
     "                                  [--precision f32|bf16]\n"
     "Draws from a saved flow model. OUT is NAME.h5, a samples file, of which `orw grid` makes a sheet; NAME.npy, "
     "uint8\n"
-    "[N,H,W,C] for NumPy; or NAME/, a folder of PNG files.\n"
+    "[N,H,W,C] for NumPy; or NAME/, a folder of PNG files. For MODEL.h5 may stand a name: sprites, ddpm-cifar10.\n"
     "\n"
     "  --count N       samples (default 64)\n"
     "  --seed S        of the noise that the flow starts from (default 0)\n"
@@ -402,14 +402,17 @@ int orw_cli_sample(int argc, char **argv) {
         {"--label", ORW_CLI_INT, &asked.label, -1, INT_MAX},   {"--prompt", ORW_CLI_TEXT, &asked.prompt, 0, 0},
         {"--guidance", ORW_CLI_TEXT, &asked.guidance, 0, 0},   {"--shift", ORW_CLI_TEXT, &asked.shift, 0, 0},
         {"--prompts", ORW_CLI_TEXT, &asked.prompts, 0, 0},     {"--decoder", ORW_CLI_TEXT, &asked.decoder, 0, 0},
-        {"--tolerance", ORW_CLI_TEXT, &asked.tolerance, 0, 0}, {"--base", ORW_CLI_TEXT, &asked.base, 0, 0},
+        {"--tolerance", ORW_CLI_TEXT, &asked.tolerance, 0, 0}, {"--base", ORW_CLI_MODEL, &asked.base, 0, 0},
         {"--precision", ORW_CLI_TEXT, &asked.precision, 0, 0}, {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands operands;
     char place[ORW_OUTPUT];
     orw_comm *comm = NULL;
     if (orw_cli_help(argc, argv, usage)) return 0;
     orw_status status = orw_cli_read(argc, argv, usage, options, 2, 2, &operands);
-    if (status == ORW_OK) status = orw_cli_images_place(operands.words[1], operands.words[0], place);
+    if (status != ORW_OK) return orw_cli_status(status);
+    asked.model = operands.words[0];
+    status = orw_cli_model(&asked.model);
+    if (status == ORW_OK) status = orw_cli_images_place(operands.words[1], asked.model, place);
     const char *const others[] = {asked.prompts, asked.decoder, asked.base};
     for (int i = 0; i < 3 && status == ORW_OK; i++) { /* nor one of its other inputs */
         char unused[ORW_OUTPUT];
@@ -418,7 +421,6 @@ int orw_cli_sample(int argc, char **argv) {
     if (status != ORW_OK) return orw_cli_status(status);
     if (asked.label >= 0 && asked.prompt)
         return orw_cli_status(orw_error(ORW_ERR_INPUT, "--label: not together with --prompt"));
-    asked.model = operands.words[0];
     asked.out = place;
     status = orw_comm_begin(NULL, NULL, &comm);
     if (status == ORW_OK && orw_comm_size(comm) > 1)

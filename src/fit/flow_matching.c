@@ -1,6 +1,7 @@
 /* flow_matching.c - the loss of conditional flow matching on one shard (Lipman et al. 2023), x0 and x1 independent or
  * paired by minibatch optimal transport (Tong et al. 2024), t uniform or logit-normal (Esser et al. 2024). */
 #include "flow_matching.h"
+#include "orw/diffusion.h"
 
 #include <stdio.h>
 #include <string.h>
@@ -80,7 +81,12 @@ orw_tensor *orw_flow_matching(const orw_flow_shard *shard, const orw_field *fiel
     orw_tensor *v = orw_field_velocity(field, tape, gradient, count, t, xt, shard->conditions);
     if (!v) return NULL;
     orw_tensor *e = orw_squared_error(tape, v, orw_tape_view(tape, u, NULL, v->rank, v->shape));
-    orw_tensor *sum = orw_weighted_sum(tape, e, NULL);
+    float *weight = orw_tape_scratch(tape, (size_t)count * sizeof *weight);
+    for (int i = 0; weight && i < count; i++) {
+        const float damping = orw_diffusion_damping(field->network, ORW_DIFFUSION_GAIN, t[i]);
+        weight[i] = damping * damping;
+    }
+    orw_tensor *sum = orw_weighted_sum(tape, e, weight);
     if (sum) report[ORW_REPORT_LOSS] = sum->data[0];
     return sum;
 }

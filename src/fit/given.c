@@ -1,36 +1,15 @@
 /* given.c - a model from elsewhere in place of one that is fitted (base.init, classifier_a.init, ..): one that comes
  * with the source, an imported checkpoint, or any model file of the suite. */
-#include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "given.h"
-#include "orw/store.h"
+#include "orw/named.h"
+#include "orw/pipeline.h"
 
 bool orw_model_is_given(const orw_config *config, const char *key) {
     const char *name = orw_config_has(config, key) ? orw_config_text(config, key) : "";
     return *name && strcmp(name, "none") != 0;
-}
-
-/* A bare name is that of a model which comes with the source, whatever lies in the working directory. */
-static bool is_bundled(const char *name) {
-    for (; *name; name++)
-        if (!isalnum((unsigned char)*name) && *name != '-' && *name != '_') return false;
-    return true;
-}
-
-/* path[ORW_PATH] of a model that comes with the source: looked for as the data sets are. */
-static orw_status find_bundled(const char *key, const char *name, char *path) {
-    char file[ORW_PATH], places[3 * ORW_PATH];
-    snprintf(file, sizeof file, "models/%s.h5", name);
-    for (int i = 0; orw_data_place(i, file, path, ORW_PATH); i++)
-        if (orw_file_exists(path)) return ORW_OK;
-    orw_data_places("models", places, sizeof places);
-    return orw_error(
-        ORW_ERR_INPUT,
-        "%s: %s.h5: not found: expected it in one of %s (a file elsewhere: with its path, as ./%s; none: it "
-        "is trained)",
-        key, name, places, name);
 }
 
 /* Is one of these (data.train: name and digest) the part of CIFAR-10 that a model was trained on, the other the whole?
@@ -156,15 +135,22 @@ static orw_status keep(const orw_fit *fit, const orw_fit_recipe *recipe, orw_fie
 /* The file that the key names, in path[ORW_PATH]; *bundled: it comes with the source. */
 static orw_status locate(const orw_config *config, const char *key, char *path, bool *bundled) {
     const char *name = orw_config_text(config, key);
-    *bundled = is_bundled(name);
-    if (*bundled) return find_bundled(key, name, path);
-    if (snprintf(path, ORW_PATH, "%s", name) < ORW_PATH) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: found a path of %zu characters, expected fewer than %d", key, strlen(name),
+    char found[ORW_OUTPUT], reason[1024];
+    const bool bare = orw_model_is_bare_name(name); /* then it is a name, whatever lies in the working directory */
+    if ((bare ? orw_model_by_name : orw_model_locate)(name, found) != ORW_OK) {
+        snprintf(reason, sizeof reason, "%s", orw_error_text());
+        if (!bare) return orw_error(ORW_ERR_INPUT, "%s: %s", key, reason);
+        return orw_error(ORW_ERR_INPUT, "%s: %s (a file elsewhere: with its path, as ./%s; none: it is trained)", key,
+                         reason, name);
+    }
+    *bundled = bare && !orw_is_pipeline(found);
+    if (snprintf(path, ORW_PATH, "%s", found) < ORW_PATH) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: found a path of %zu characters, expected fewer than %d", key, strlen(found),
                      ORW_PATH);
 }
 
 orw_status orw_given_load(const orw_config *config, const char *key, char *path, orw_model *model) {
-    bool bundled;
+    bool bundled = false;
     ORW_CALL(locate(config, key, path, &bundled));
     return orw_model_load(path, &model->network, &model->values, model->digest);
 }
@@ -188,7 +174,7 @@ orw_status orw_given_shape(const orw_config *config, const char *key, int *heigh
 
 orw_status orw_given_about(const orw_config *config, const char *key, orw_dictionary *about) {
     char path[ORW_PATH];
-    bool bundled;
+    bool bundled = false;
     ORW_CALL(locate(config, key, path, &bundled));
     return orw_run_file_provenance(path, about);
 }
@@ -214,7 +200,7 @@ bool orw_always_conditioned(const orw_dictionary *about) {
 orw_status orw_given_take(const orw_fit *fit, const orw_fit_recipe *recipe, orw_model *model) {
     const orw_place *place = fit->place;
     char path[ORW_PATH];
-    bool bundled;
+    bool bundled = false;
     orw_dictionary *origin = NULL, *about = NULL;
     orw_status status = locate(place->config, fit->init, path, &bundled);
     if (status == ORW_OK) status = orw_model_load(path, &model->network, &model->values, model->digest);

@@ -62,6 +62,10 @@ const orw_option orw_finetune_options[] = {
     TIME_OPTIONS("finetune", ORW_STAGE_FINETUNE,
                  "law of t in the loss, the W2 term's too, which bounds W2 at uniform t only"),
     OPTIMISER_OPTIONS("finetune", ORW_STAGE_FINETUNE, "4e-4", "0", "1", "0", "0.999", "1"),
+    {"finetune.gain", ORW_REAL, "", "4", 1, 1e6, NULL,
+     "diffusion models only: the loss is weighted by t so that an error of the network counts at most this many times; "
+     "for predicted noise the weight is min(1, gain t)^2",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip",
      "a sample whose reward or loss is not finite: stop names its round, index and seed; skip leaves it out",
      ORW_STAGE_EVALUATE},

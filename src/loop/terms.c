@@ -1,5 +1,6 @@
 /* terms.c - the velocities that a method's loss asks for, each computed at most once per shard. */
 #include "terms.h"
+#include "orw/diffusion.h"
 
 #include <math.h>
 #include <string.h>
@@ -41,6 +42,18 @@ static bool allocate(orw_terms *terms, bool step) {
     return true;
 }
 
+/* Losses are squared errors among v, u, v_old and v_ref, so one factor on all four weighs t alike in every term of
+ * every method. It leaves the minimiser at each point where it is. */
+static bool damp(orw_terms *terms) {
+    if (!orw_network_is_diffusion(terms->network)) return true;
+    terms->damping = orw_tape_scratch(terms->tape, (size_t)terms->count * sizeof(float));
+    for (size_t i = 0; terms->damping && i < (size_t)terms->count; i++) {
+        terms->damping[i] = orw_diffusion_damping(terms->network, terms->most_gain, terms->t[i]);
+        for (size_t k = i * terms->D; k < (i + 1) * terms->D; k++) terms->u[k] *= terms->damping[i];
+    }
+    return terms->damping;
+}
+
 bool orw_terms_draw(orw_terms *terms, uint64_t seed, int64_t update, int first, const float *x1,
                     const orw_rollout *rollout) {
     const size_t count = (size_t)terms->count, D = terms->D;
@@ -61,7 +74,7 @@ bool orw_terms_draw(orw_terms *terms, uint64_t seed, int64_t update, int first, 
         if (rollout) terms->within[i] = (float)orw_stream_uniform(&stream);
         if (!on_path) take_step(terms, rollout, terms->chosen[i], i);
     }
-    return true;
+    return !on_path || damp(terms); /* the probability of a step needs the velocity itself */
 }
 
 /* Steps are chosen evenly, but need not be equally long (solver.shift): the step, and the share of it, that lie as far
@@ -104,7 +117,7 @@ orw_terms *orw_terms_own(orw_terms *terms) {
         go_on(own, terms->rollout, (size_t)i, k, within);
         if (terms->present && terms->present[i] == 0) clear_point(own, i);
     }
-    return terms->own = own;
+    return damp(own) ? terms->own = own : NULL;
 }
 
 int orw_terms_leader(const orw_terms *terms, int i) {
@@ -145,8 +158,9 @@ static orw_tensor *velocity(orw_terms *terms, float *values, orw_tape *tape, flo
     const orw_field field = {terms->network, values};
     const int passes = orw_field_is_guided(&field, terms->guidance, terms->conditions) ? 2 : 1;
     terms->report[ORW_REPORT_EVALUATIONS] += (float)(passes * terms->count);
-    return orw_field_guided(&field, terms->guidance, tape, gradient, terms->count, terms->t, terms->xt,
-                            terms->conditions);
+    orw_tensor *v =
+        orw_field_guided(&field, terms->guidance, tape, gradient, terms->count, terms->t, terms->xt, terms->conditions);
+    return terms->damping ? orw_scale_samples(tape, v, terms->damping) : v;
 }
 
 orw_tensor *orw_terms_v(orw_terms *terms) {
@@ -186,8 +200,10 @@ static bool tell_apart(orw_terms *terms, float *b) {
     const orw_tensor *v = orw_terms_v_old(terms);
     float *image = orw_tape_scratch(terms->tape, (size_t)terms->count * D * sizeof *image);
     if (!v || !image) return false;
-    for (size_t i = 0; i < (size_t)terms->count; i++)
-        for (size_t k = i * D; k < (i + 1) * D; k++) image[k] = terms->xt[k] + (1 - terms->t[i]) * v->data[k];
+    for (size_t i = 0; i < (size_t)terms->count; i++) {
+        const float left = (1 - terms->t[i]) / (terms->damping ? terms->damping[i] : 1);
+        for (size_t k = i * D; k < (i + 1) * D; k++) image[k] = terms->xt[k] + left * v->data[k];
+    }
     const orw_seen seen = {
         {terms->count, terms->first, image, terms->conditions}, terms->t, terms->weight, terms->present};
     const orw_status status = orw_baseline_at(terms->baseline, &seen, b, terms->report + ORW_REPORT_BASELINE);

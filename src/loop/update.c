@@ -82,6 +82,7 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
                              .reference = setup->reference,
                              .gradient = gradient,
                              .time = &state->time,
+                             .most_gain = orw_config_real(setup->place->config, "finetune.gain"),
                              .point = setup->method->point,
                              .groups = batch->groups,
                              .group = setup->method->group,

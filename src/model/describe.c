@@ -3,6 +3,7 @@
 #include "network.h"
 
 #include <stdio.h>
+#include <string.h>
 
 /* Images larger than this are a mistake in the description, not something to try to allocate. */
 #define SIZE_MAXIMUM 4096
@@ -27,6 +28,24 @@ orw_status orw_describe_bool(orw_network *network, const orw_dictionary *given, 
                              bool *value) {
     ORW_CALL(orw_dictionary_bool(given, key, fallback, value));
     return orw_dictionary_set(network->description, key, "%s", *value ? "true" : "false");
+}
+
+int orw_choice_of(const char *choices, const char *word, size_t length) {
+    for (int i = 0; *choices; i++) {
+        const size_t own = strcspn(choices, "|");
+        if (own == length && strncmp(choices, word, length) == 0) return i;
+        choices += own + (choices[own] == '|');
+    }
+    return -1;
+}
+
+orw_status orw_describe_choice(orw_network *network, const orw_dictionary *given, const char *key, const char *choices,
+                               int *value) {
+    const char *text = orw_dictionary_get(given, key), *word = text ? text : choices;
+    const size_t length = text ? strlen(text) : strcspn(choices, "|");
+    *value = orw_choice_of(choices, word, length);
+    if (*value < 0) return orw_error(ORW_ERR_INPUT, "%s: %s found, expected %s", key, word, choices);
+    return orw_dictionary_set(network->description, key, "%.*s", (int)length, word);
 }
 
 orw_status orw_describe_ints(orw_network *network, const orw_dictionary *given, const char *key, const char *fallback,

@@ -38,7 +38,8 @@ typedef struct orw_architecture {
     KIND(scene_net)                                                                                                    \
     KIND(detector)                                                                                                     \
     KIND(dual_encoder)                                                                                                 \
-    KIND(preference)
+    KIND(preference)                                                                                                   \
+    KIND(unet2d)
 #define ORW_ARCHITECTURE_DECLARED(name) extern const orw_architecture orw_##name;
 ORW_ARCHITECTURES(ORW_ARCHITECTURE_DECLARED)
 
@@ -92,6 +93,10 @@ orw_status orw_describe_real(orw_network *network, const orw_dictionary *given, 
                              double minimum, double maximum, double *value);
 orw_status orw_describe_bool(orw_network *network, const orw_dictionary *given, const char *key, bool fallback,
                              bool *value);
+/* One of `choices`, "conv|resnet", by its number; the first where none is given. */
+orw_status orw_describe_choice(orw_network *network, const orw_dictionary *given, const char *key, const char *choices,
+                               int *value);
+int orw_choice_of(const char *choices, const char *word, size_t length); /* -1: none of them */
 /* A list of 1 .. capacity integers, each in [minimum, maximum]. */
 orw_status orw_describe_ints(orw_network *network, const orw_dictionary *given, const char *key, const char *fallback,
                              int minimum, int maximum, int capacity, int *values, int *count);

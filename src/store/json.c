@@ -1,8 +1,9 @@
 /* json.c - small JSON files that lie beside weights: diffusers' config.json, PEFT's adapter_config.json. */
-#include "orw/store.h"
+#include "orw/pipeline.h"
 
 #include <errno.h>
 #include <jansson.h>
+#include <limits.h>
 #include <string.h>
 #include <sys/stat.h>
 
@@ -32,5 +33,40 @@ orw_status orw_json_read(const char *path, json_t **object) {
         return orw_error(ORW_ERR_INPUT, "%s: no JSON object found", path);
     }
     *object = found;
+    return ORW_OK;
+}
+
+/* [1, 2] -> "1,2"; ["a", "b"] -> "a,b"; [] -> "none". */
+static orw_status list_text(const char *path, const char *key, const json_t *list, char text[ORW_JSON_TEXT]) {
+    size_t used = 0, i;
+    const json_t *item;
+    snprintf(text, ORW_JSON_TEXT, "none");
+    json_array_foreach(list, i, item) {
+        json_int_t number = json_integer_value(item);
+        const char *word = json_string_value(item);
+        if (word && strlen(word) < 64 && used < 400) {
+            used += (size_t)snprintf(text + used, ORW_JSON_TEXT - used, i ? ",%s" : "%s", word);
+            continue;
+        }
+        if (!json_is_integer(item) || number < 0 || number > INT_MAX || used > 480)
+            return orw_error(ORW_ERR_INPUT, "%s: %s: a list of other things than few integers found", path, key);
+        used += (size_t)snprintf(text + used, ORW_JSON_TEXT - used, i ? ",%d" : "%d", (int)number);
+    }
+    return ORW_OK;
+}
+
+orw_status orw_json_as_text(const char *path, const char *key, const json_t *value, char text[ORW_JSON_TEXT]) {
+    if (json_is_null(value))
+        snprintf(text, ORW_JSON_TEXT, "none");
+    else if (json_is_array(value))
+        return list_text(path, key, value, text);
+    else if (json_is_string(value))
+        snprintf(text, ORW_JSON_TEXT, "%s", json_string_value(value));
+    else if (json_is_boolean(value))
+        snprintf(text, ORW_JSON_TEXT, "%s", json_is_true(value) ? "true" : "false");
+    else if (json_is_number(value))
+        snprintf(text, ORW_JSON_TEXT, "%.9g", json_number_value(value));
+    else
+        return orw_error(ORW_ERR_INPUT, "%s: %s: an object found, expected a number, a text or a list", path, key);
     return ORW_OK;
 }

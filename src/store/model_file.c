@@ -1,5 +1,6 @@
 /* model_file.c - a network's description and parameters, under PyTorch's names and in PyTorch's shapes. */
 #include "model_file.h"
+#include "orw/pipeline.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -147,6 +148,7 @@ static orw_status read_base(const orw_source *s, const char *given, orw_network 
 
 orw_status orw_model_load_on(const char *path, const char *base, orw_network **network, float **values,
                              char digest[17]) {
+    if (!base && orw_is_pipeline(path)) return orw_pipeline_load(path, network, values, digest);
     orw_source s;
     *network = NULL;
     *values = NULL;

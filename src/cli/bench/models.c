@@ -133,6 +133,26 @@ static const char *const mnist[] = {
 static const char *const cifar[] = CIFAR("128");
 static const char *const cifar_small[] = CIFAR("32");
 
+const char *const orw_bench_ddpm[] = {"kind",
+                                      "unet2d",
+                                      "in_channels",
+                                      "3",
+                                      "height",
+                                      "32",
+                                      "width",
+                                      "32",
+                                      "block_out_channels",
+                                      "128,256,256,256",
+                                      "down_block_types",
+                                      "DownBlock2D,AttnDownBlock2D,DownBlock2D,DownBlock2D",
+                                      "up_block_types",
+                                      "UpBlock2D,UpBlock2D,AttnUpBlock2D,UpBlock2D",
+                                      "attention_head_dim",
+                                      "none",
+                                      "downsample_padding",
+                                      "0",
+                                      NULL};
+
 /* Stable Diffusion 3's transformer on 64 tokens beside 8 words, and the text experiment's network. */
 static const char *const mmdit_small[] = {"kind",
                                           "mmdit",
@@ -226,6 +246,7 @@ const orw_bench_item orw_bench_models[] = {
     BOTH("unet-mnist", "TorchCFM's U-Net, 1x28x28, 32 channels", 16, mnist),
     BOTH("unet-cifar", "TorchCFM's U-Net, 3x32x32, 128 channels", 8, cifar),
     BOTH("unet-cifar-small", "the same with 32 channels", 16, cifar_small),
+    BOTH("ddpm-cifar10", "the U-Net of google/ddpm-cifar10-32, with random weights", 8, orw_bench_ddpm),
     BOTH("mmdit-small", "SD3's transformer, 4 blocks of width 128", 16, mmdit_small),
     BOTH("hybrid", "the text experiment's scene_net, 3x32x32", 16, hybrid),
     BOTH("mmdit-adapters", "8 blocks of width 512, adapters of rank 16", 4, mmdit_adapters),

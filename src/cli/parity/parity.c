@@ -3,6 +3,7 @@
  * data's makers measured against float64. */
 #include "parity.h"
 #include "../cli.h"
+#include "orw/diffusion.h"
 #include "orw/loop.h"
 
 #include <math.h>
@@ -208,6 +209,37 @@ static orw_status adam(parity *p) {
 
 /* ---------------------------------------------------------------- the command ----------------------------------- */
 
+/* A row for each time. v = (x - noise) / t: below t = 0.05 the tolerance grows as rounding errors do, with 1 / t. */
+static orw_status diffusion_rows(parity *p, float *theirs) {
+    const reference *r = p->r;
+    ORW_CALL(reference_images(r, "/v", theirs));
+    orw_tape_begin(r->tape, false);
+    const orw_tensor *v = parity_velocity(p, r->values, NULL);
+    ORW_CALL(orw_tape_status(r->tape));
+    for (size_t i = 0; i < (size_t)r->batch; i++) {
+        const float *a = v->data + i * r->D, *b = theirs + i * r->D;
+        parity_row(p, parity_l2(a, r->D), parity_l2(b, r->D), parity_relative_l2(a, b, r->D),
+                   2e-5 * fmax(1, 0.05 / fmax(r->t[i], 0.005)), "v relative L2 at t = %g", r->t[i]);
+    }
+    return ORW_OK;
+}
+
+static orw_status flow_rows(parity *p, float *v) {
+    const reference *r = p->r;
+    ORW_CALL(velocity_rows(p, "v", "/outputs/v", r->values, v));
+    ORW_CALL(velocity_rows(p, "v_ref", "/outputs/v_ref", r->ref_values, p->v_ref));
+    ORW_CALL(parity_error_rows(p, "/outputs/", "", NULL));
+    ORW_CALL(loss_rows(p, CFM));
+    ORW_CALL(loss_rows(p, ORW));
+    if (strcmp(orw_network_kind(r->network), "mmdit") == 0) {
+        ORW_CALL(parity_mmdit_rows(p));
+    } else {
+        ORW_CALL(sampler_rows(p));
+        ORW_CALL(adam(p));
+    }
+    return ORW_OK;
+}
+
 static orw_status compare(parity *p) {
     const reference *r = p->r;
     size_t largest = 0;
@@ -221,17 +253,7 @@ static orw_status compare(parity *p) {
     float *v = orw_arena_alloc(r->arena, numbers * sizeof(float));
     if (!p->gradient || !p->torch || !p->v_ref || !v) return orw_error(ORW_ERR_SYSTEM, "no memory for the gradients");
     printf("quantity\tours\ttheirs\tdifference\ttolerance\tverdict\n");
-    ORW_CALL(velocity_rows(p, "v", "/outputs/v", r->values, v));
-    ORW_CALL(velocity_rows(p, "v_ref", "/outputs/v_ref", r->ref_values, p->v_ref));
-    ORW_CALL(parity_error_rows(p, "/outputs/", "", NULL));
-    ORW_CALL(loss_rows(p, CFM));
-    ORW_CALL(loss_rows(p, ORW));
-    if (strcmp(orw_network_kind(r->network), "mmdit") == 0) {
-        ORW_CALL(parity_mmdit_rows(p));
-    } else {
-        ORW_CALL(sampler_rows(p));
-        ORW_CALL(adam(p));
-    }
+    ORW_CALL((orw_network_is_diffusion(r->network) ? diffusion_rows : flow_rows)(p, v));
     if (p->shown == 0)
         return orw_error(ORW_ERR_INPUT, "--filter: %s found, but no quantity's name contains it", p->filter);
     return ORW_OK;
@@ -248,7 +270,8 @@ int orw_cli_parity(int argc, char **argv) {
     static const char usage[] =
         "usage: orw parity DIR [--filter TEXT] [--precision f32]\n"
         "Compares this suite with the reference data in DIR (weights.safetensors, reference.h5):\n"
-        "one line per quantity whose name contains TEXT. Status 1 if any is out of tolerance.\n";
+        "one line per quantity whose name contains TEXT. Status 1 if any is out of tolerance.\n"
+        "DIR may also be the folder of a UNet2DModel of diffusers with t, x and v in its reference.h5.\n";
     const char *directory = NULL, *precision = "f32";
     parity p = {0};
     for (int i = 1; i < argc; i++) {

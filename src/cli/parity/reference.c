@@ -1,6 +1,10 @@
 /* reference.c - reading a folder of reference data, every shape checked before a byte is read. */
 #include "parity.h"
 
+#include "orw/named.h"
+#include "orw/pipeline.h"
+
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -199,28 +203,28 @@ static orw_status load_weights(const char *path, orw_network **network, float **
     return status;
 }
 
-/* B is the length of /inputs/t. */
-static orw_status read_batch(reference *r) {
-    hid_t set = H5Dopen2(r->file, "/inputs/t", H5P_DEFAULT);
-    if (set < 0) return orw_error(ORW_ERR_INPUT, "%s: data set /inputs/t is missing", r->path);
+/* B is the length of the data set of times. */
+static orw_status read_batch(reference *r, const char *times) {
+    hid_t set = H5Dopen2(r->file, times, H5P_DEFAULT);
+    if (set < 0) return orw_error(ORW_ERR_INPUT, "%s: data set %s is missing", r->path, times);
     hid_t space = H5Dget_space(set);
     hssize_t count = space < 0 ? -1 : H5Sget_simple_extent_npoints(space);
     if (space >= 0) H5Sclose(space);
     H5Dclose(set);
     if (count < 1 || count > 1024)
-        return orw_error(ORW_ERR_INPUT, "%s: /inputs/t has %lld numbers, expected 1 .. 1024", r->path,
+        return orw_error(ORW_ERR_INPUT, "%s: %s has %lld numbers, expected 1 .. 1024", r->path, times,
                          (long long)count);
     r->batch = (int)count;
     return ORW_OK;
 }
 
-static orw_status read_labels(reference *r) {
-    if (!reference_has(r, "/inputs/class_labels")) return ORW_OK;
+static orw_status read_labels(reference *r, const char *name) {
+    if (!reference_has(r, name)) return ORW_OK;
     hsize_t rows = (hsize_t)r->batch;
     double *labels;
     TAKE(labels, r, (size_t)r->batch);
     TAKE(r->conditions, r, (size_t)r->batch);
-    ORW_CALL(reference_doubles(r, "/inputs/class_labels", 1, &rows, labels));
+    ORW_CALL(reference_doubles(r, name, 1, &rows, labels));
     for (int b = 0; b < r->batch; b++) r->conditions[b] = labels[b] >= 0 && labels[b] < 1e9 ? (int)labels[b] : -1;
     return ORW_OK;
 }
@@ -260,10 +264,7 @@ orw_tensor *reference_velocity(const reference *r, const orw_network *network, f
 }
 
 static orw_status read_inputs(reference *r) {
-    int height, width, channels;
-    orw_network_shape(r->network, &height, &width, &channels);
-    ORW_CALL(read_batch(r));
-    r->D = (size_t)height * (size_t)width * (size_t)channels;
+    ORW_CALL(read_batch(r, "/inputs/t"));
     size_t numbers = (size_t)r->batch * r->D;
     hsize_t rows = (hsize_t)r->batch;
     TAKE(r->t, r, (size_t)r->batch);
@@ -280,7 +281,39 @@ static orw_status read_inputs(reference *r) {
     for (size_t i = 0; i < numbers; i++) r->u[i] = r->x1[i] - r->x0[i];
     ORW_CALL(reference_scalar(r, "/outputs/alpha", &r->alpha));
     ORW_CALL(read_text(r));
-    return read_labels(r);
+    return read_labels(r, "/inputs/class_labels");
+}
+
+/* Of a diffusion model there are t, x and v alone. */
+static orw_status read_points(reference *r) {
+    ORW_CALL(read_batch(r, "/t"));
+    TAKE(r->t, r, (size_t)r->batch);
+    TAKE(r->x_t, r, (size_t)r->batch * r->D);
+    ORW_CALL(reference_floats(r, "/t", 1, &(hsize_t){(hsize_t)r->batch}, r->t));
+    ORW_CALL(reference_images(r, "/x", r->x_t));
+    return read_labels(r, "/class_labels");
+}
+
+static orw_status load_flow(const char *directory, reference *r) {
+    char path[4096];
+    snprintf(path, sizeof path, "%s/weights.safetensors", directory);
+    ORW_CALL(load_weights(path, &r->network, &r->values));
+    const char *kind = orw_network_kind(r->network);
+    if (strcmp(kind, "unet") != 0 && strcmp(kind, "mmdit") != 0)
+        return orw_error(ORW_ERR_INPUT, "%s: kind %s found, expected unet or mmdit", path, kind);
+    snprintf(path, sizeof path, "%s/ref_weights.safetensors", directory);
+    if (orw_file_exists(path)) ORW_CALL(load_weights(path, &r->network, &r->ref_values));
+    return ORW_OK;
+}
+
+/* A folder without a network holds outputs of the fetched model that it is named after. */
+static orw_status load_pipeline(const char *directory, reference *r) {
+    char whole[PATH_MAX], named[ORW_OUTPUT];
+    if (!orw_is_pipeline(directory) && realpath(directory, whole)) {
+        ORW_CALL(orw_model_by_name(strrchr(whole, '/') + 1, named));
+        directory = named;
+    }
+    return orw_pipeline_load(directory, &r->network, &r->values, NULL);
 }
 
 orw_status reference_open(const char *directory, reference *r) {
@@ -291,18 +324,17 @@ orw_status reference_open(const char *directory, reference *r) {
         return orw_error(ORW_ERR_INPUT, "the folder's name is %d characters long, expected fewer than 4000", length);
     ORW_CALL(orw_arena_create(&r->arena));
     ORW_CALL(orw_tape_create(&r->tape));
-    snprintf(path, sizeof path, "%s/weights.safetensors", directory);
-    ORW_CALL(load_weights(path, &r->network, &r->values));
-    const char *kind = orw_network_kind(r->network);
-    if (strcmp(kind, "unet") != 0 && strcmp(kind, "mmdit") != 0)
-        return orw_error(ORW_ERR_INPUT, "%s: kind %s found, expected unet or mmdit", path, kind);
-    snprintf(path, sizeof path, "%s/ref_weights.safetensors", directory);
-    if (orw_file_exists(path)) ORW_CALL(load_weights(path, &r->network, &r->ref_values));
+    snprintf(path, sizeof path, "%s/scheduler_config.json", directory);
+    const bool diffuses = orw_is_pipeline(directory) || orw_file_exists(path);
+    ORW_CALL((diffuses ? load_pipeline : load_flow)(directory, r));
+    int height, width, channels;
+    orw_network_shape(r->network, &height, &width, &channels);
+    r->D = (size_t)height * (size_t)width * (size_t)channels;
     H5Eset_auto2(H5E_DEFAULT, NULL, NULL);
     r->file = H5Fopen(r->path, H5F_ACC_RDONLY, H5P_DEFAULT);
     if (r->file < 0)
         return orw_error(ORW_ERR_INPUT, "%s: cannot be opened: missing, cut short or no HDF5 file", r->path);
-    return read_inputs(r);
+    return diffuses ? read_points(r) : read_inputs(r);
 }
 
 void reference_close(reference *r) {

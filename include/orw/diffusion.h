@@ -1,0 +1,25 @@
+/* diffusion.h - diffusion models as flows. Their network predicts the noise, the image or diffusers' v; the velocity on
+ * the straight path is a(t) x + b(t) times that prediction (docs/models.md). Not collective. */
+#ifndef ORW_DIFFUSION_H
+#define ORW_DIFFUSION_H
+
+#include "orw/model.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+bool orw_network_is_diffusion(const orw_network *network);
+/* min(1, most / |b(t)|): an error of v times this is at most `most` times the error of what the network predicts. Its
+ * square is the weight of t in a loss. 1 for networks that predict the velocity itself. */
+float orw_diffusion_damping(const orw_network *network, double most, float t);
+#define ORW_DIFFUSION_GAIN 4 /* `most`, where no key says it */
+
+/* x[B,...] with sample i times factor[i]. */
+orw_tensor *orw_scale_samples(orw_tape *tape, orw_tensor *x, const float *factor);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
