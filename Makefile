@@ -2,6 +2,7 @@
 #   BUILD=DIR      where everything built goes (default build)
 #   CFLAGS_EXTRA   appended to the compiler flags (CI passes -Werror)
 #   SANITIZE=1     address and undefined-behaviour sanitizers
+#   SENTENCEPIECE=no  without that library, which the texts of SigLIP and T5 need (default: with it, where it links)
 #   FUZZER=1       the same and libFuzzer, of clang: what `make fuzz` builds
 
 BUILD    ?= build
@@ -46,6 +47,18 @@ ISA_avx2     := -mavx2 -mfma
 ISA_avx512   := -mavx512f -mavx512dq -mavx512bw -mavx512vl -mavx2 -mfma -mprefer-vector-width=512
 OBJECTS   += $(foreach isa,$(ISAS),$(BUILD)/obj/src/tensor/kernels_$(isa).o)
 
+# SentencePiece is optional. Its interface is C++: one small file, which the same compiler translates.
+PIECES_FLAGS := -x c++ -std=c++17 $(shell $(PKG) --cflags sentencepiece 2>/dev/null)
+PIECES_LIBS  := $(filter-out -lsentencepiece_train,$(shell $(PKG) --libs sentencepiece 2>/dev/null || echo -lsentencepiece)) -lstdc++
+ifndef SENTENCEPIECE
+SENTENCEPIECE := $(shell printf '\043if __has_include(<sentencepiece_processor.h>) && __has_include(<string_view>)\nint main() {}\n\043endif\n' | \
+                   $(CC) $(PIECES_FLAGS) - -x none -o /dev/null $(PIECES_LIBS) 2>/dev/null && echo yes)
+endif
+ifeq ($(SENTENCEPIECE),yes)
+OBJECTS   += $(BUILD)/obj/src/encoder/text/pieces.o
+LDLIBS    += $(PIECES_LIBS)
+endif
+
 .PHONY: FORCE help build install install-built shared dist check bench chaos faults format fuzz fuzzers lint sanitize clean
 .DELETE_ON_ERROR:
 .PRECIOUS: $(BUILD)/obj/%.o # of programs that are linked by pattern rules
@@ -89,6 +102,15 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/flags
 	@mkdir -p $(@D)
 	@echo "cc $<"
 	@$(CC) $(CPPFLAGS) $(CFLAGS) -MMD -MP -c -o $@ $<
+
+$(BUILD)/obj/%.o: %.cc $(BUILD)/flags
+	@mkdir -p $(@D)
+	@echo "cc $<"
+	@$(CC) -Iinclude $(PIECES_FLAGS) -O2 -g -fPIC -Wall -Wextra $(filter -Werror,$(CFLAGS)) -MMD -MP -c -o $@ $<
+$(BUILD)/include/orw_optional.h: FORCE
+	@mkdir -p $(@D)
+	@line='#define ORW_HAS_SENTENCEPIECE $(if $(filter yes,$(SENTENCEPIECE)),1,0)'; echo "$$line" | cmp -s - $@ || echo "$$line" > $@
+$(BUILD)/obj/src/encoder/text/pieces_absent.o: $(BUILD)/include/orw_optional.h
 
 # Adam's step is one loop over all parameters: in vectors it makes the same bits in less than half the time.
 $(BUILD)/obj/src/fit/optimiser.o: private CFLAGS += $(KERNEL_OPTIMISE)
@@ -160,7 +182,7 @@ dist:
 	@name=$(BUILD)/orw-$(VERSION).tar.gz; git archive --format=tar.gz -9 --prefix=orw-$(VERSION)/ --output=$$name.partial.tar.gz HEAD && \
 	  mv $$name.partial.tar.gz $$name && echo $$name
 
-FORMATTED = $(shell git ls-files '*.c' '*.h' 2>/dev/null)
+FORMATTED = $(shell git ls-files '*.c' '*.cc' '*.h' 2>/dev/null)
 format:
 	clang-format -i $(FORMATTED)
 # cppcheck does not see that the kernels' unrolled loops run; gcc's -Wmaybe-uninitialized does.

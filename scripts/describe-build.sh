@@ -7,7 +7,7 @@ export LC_ALL=C
 
 # digest: of the files that are named on stdin, a line each.
 digest() { sort | xargs -d '\n' sha256sum | sha256sum | cut -c 1-16; }
-sources() { find "$@" -type f -name '*.[ch]' ! -path 'src/cli/*'; }
+sources() { find "$@" -type f \( -name '*.[ch]' -o -name '*.cc' \) ! -path 'src/cli/*'; }
 text() { printf '%s' "$1" | sed 's/[\\"]/\\&/g'; }
 
 # The commit that a tarball was made of: git archive writes it here (.gitattributes, export-subst).

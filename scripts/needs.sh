@@ -69,12 +69,23 @@ needs_apt() { # needs_apt SUDO ARGUMENT...: one retry, because mirrors hiccup
     }
 }
 
+# SentencePiece is optional: root gets it; without it the suite builds, and refuses the texts of SigLIP and T5.
+needs_optional() { # needs_optional [SUDO]
+    local package=libsentencepiece-dev
+    if needs_met module sentencepiece || [ -e /usr/include/sentencepiece_processor.h ]; then return; fi
+    if command -v apt-get > /dev/null && [ "${SENTENCEPIECE:-}" != no ] && { [ $# = 1 ] || { [ "$(id -u)" = 0 ] && needs_apt '' update; }; }; then
+        needs_apt "${1:-}" install -y --no-install-recommends "$package" g++ && return
+    fi
+    printf 'SentencePiece (%s) is missing: only the texts of SigLIP and T5 need it\n' "$package"
+}
+
 # Installs what is missing and nothing else; where it may not, lists it and exits with status 2.
 needs_install() { # needs_install yes|no
     local missing names packages sudo='' answer
     missing=$(needs_missing)
     if [ -z "$missing" ]; then
         printf 'everything needed is there\n'
+        needs_optional
         # shellcheck disable=SC2034
         outcome="up to date"
         return
@@ -100,4 +111,5 @@ needs_install() { # needs_install yes|no
     needs_apt "$sudo" install -y --no-install-recommends $packages || die "apt-get install failed for: $packages"
     missing=$(needs_missing | cut -d ' ' -f 1 | paste -sd ' ')
     [ -z "$missing" ] || die "still missing after installation: $missing"
+    needs_optional "$sudo"
 }
