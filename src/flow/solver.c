@@ -7,37 +7,35 @@
 
 const orw_option orw_solver_options[] = {
     {"solver.kind", ORW_CHOICE, "", "midpoint", 0, 0, "euler|midpoint|heun|ab2|ab3|adaptive",
-     "ODE solver of the samplers; few Euler steps shrink images round after round; ab2, ab3: Adams-Bashforth, one "
-     "evaluation a step and one more, where midpoint and heun take two a step",
+     "ODE solver. Midpoint and heun evaluate the network twice per step; ab2 and ab3 (Adams-Bashforth) once, plus once "
+     "at the start. Few Euler steps lose variance round after round",
      ORW_STAGE_EVALUATE},
     {"solver.steps", ORW_INT, "steps", "8", 1, 10000, NULL,
      "steps from t = 0 to t = 1; adaptive: the first step tried is 1 / steps", ORW_STAGE_EVALUATE},
     {"solver.tolerance", ORW_REAL, "", "1e-4", 1e-7, 1, NULL,
      "adaptive: error of one step in every number z is held below tolerance (1 + |z|)", ORW_STAGE_EVALUATE},
     {"solver.guidance", ORW_REAL, "", "1", 0, 100, NULL,
-     "g of classifier-free guidance, v_none + g (v_cond - v_none), where the model takes conditions; 1: none. What "
-     "draws is what is trained: two passes in every update as well",
+     "scale g of classifier-free guidance, v_none + g (v_cond - v_none), for conditional models; 1: off. The guided "
+     "field is also the one trained, so updates take two passes too",
      ORW_STAGE_EVALUATE},
     {"solver.shift", ORW_REAL, "", "0", 0, 100, NULL,
      "s of Stable Diffusion 3's times, 1 - t = s u / (1 + (s - 1) u), more of them near noise; 1: equal steps; 0: the "
      "model's own, 1 where it has none",
      ORW_STAGE_EVALUATE},
     {"sampler.kind", ORW_CHOICE, "", "ode", 0, 0, "ode|sde",
-     "how methods that learn from the steps of their samples (flow_grpo, ddpo) draw them: sde leaves steps to chance, "
-     "without guidance; "
-     "all others, and every evaluation, draw by solver.*",
+     "how flow_grpo and ddpo draw training samples; they need sde: stochastic steps, without guidance. Other methods "
+     "and all evaluations use solver.*",
      ORW_STAGE_FINETUNE},
     {"sampler.steps", ORW_INT, "steps", "10", 2, 1000, NULL,
-     "sde: equal steps, one evaluation each; fewer than evaluations need will do", ORW_STAGE_FINETUNE},
-    {"sampler.noise", ORW_REAL, "", "0.7", 0.01, 10, NULL, "sde: a of its noise, sigma_t = a sqrt((1 - t) / t)",
+     "sde: number of equal steps, one network evaluation each; may be fewer than solver.steps", ORW_STAGE_FINETUNE},
+    {"sampler.noise", ORW_REAL, "", "0.7", 0.01, 10, NULL, "sde: noise level a in sigma_t = a sqrt((1 - t) / t)",
      ORW_STAGE_FINETUNE},
     {"sampler.window", ORW_INT, "steps", "0", 0, 999, NULL,
-     "sde: successive steps that are left to chance and learnt from, the others follow the ODE; 0: all but the last, "
-     "which never is",
+     "sde: number of consecutive steps that are stochastic and trained on; the others, and always the last, follow the "
+     "ODE. 0: all but the last",
      ORW_STAGE_FINETUNE},
     {"sampler.window_rounds", ORW_INT, "rounds", "25", 0, 1000000000, NULL,
-     "sde: after so many the window moves on by one step, after the last one back to the first; 0: never",
-     ORW_STAGE_FINETUNE},
+     "sde: rounds until the window advances by one step, cyclically; 0: never", ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
 orw_status orw_solver_parse(const char *name, int steps, orw_solver *solver) {

@@ -7,7 +7,8 @@
 #include "methods.h"
 
 const orw_option orw_awm_options[] = {{"awm.clip", ORW_REAL, "", "0.2", 0, 1, NULL,
-                                       "awm: rho counts between 1 minus and 1 plus this", ORW_STAGE_FINETUNE},
+                                       "awm: the likelihood ratio rho is clipped to [1 - clip, 1 + clip]",
+                                       ORW_STAGE_FINETUNE},
                                       {.key = NULL}};
 
 static orw_tensor *loss(const orw_method *self, orw_terms *terms) {

@@ -6,8 +6,8 @@
 
 const orw_option orw_ddpo_options[] = {
     {"ddpo.clip", ORW_REAL, "", "0", 0, 1, NULL,
-     "ddpo: 0, REINFORCE as it is, for behaviour.ema = 0, refresh = 1 and one update per round; else weighted by how "
-     "much likelier a step has become, per element, up to 1 - and + this",
+     "ddpo: a step's probability ratio, per element, is clipped to [1 - clip, 1 + clip]. 0: plain REINFORCE, valid "
+     "only with behaviour.ema = 0, refresh = 1 and one update per round",
      ORW_STAGE_FINETUNE},
     {.key = NULL}};
 

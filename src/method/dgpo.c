@@ -9,9 +9,9 @@
 
 const orw_option orw_dgpo_options[] = {
     {"dgpo.beta", ORW_REAL, "", "100", 1e-6, 1e9, NULL,
-     "dgpo: how soon a group that is told apart stops teaching; errors are means over elements", ORW_STAGE_FINETUNE},
-    {"dgpo.group", ORW_INT, "samples", "4", 2, 1e6, NULL, "dgpo: of one prompt, in one shard, that form a group",
-     ORW_STAGE_FINETUNE},
+     "dgpo: scale of the per-element errors inside the sigmoid; larger values saturate sooner", ORW_STAGE_FINETUNE},
+    {"dgpo.group", ORW_INT, "samples", "4", 2, 1e6, NULL,
+     "dgpo: size of a group; its samples share a prompt and a shard", ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
 static orw_status open(orw_method *self, const orw_config *config) {

@@ -8,9 +8,10 @@
 
 const orw_option orw_dpo_options[] = {
     {"dpo.beta", ORW_REAL, "", "100", 1e-6, 1e9, NULL,
-     "dpo: how soon a pair that is told apart stops teaching; errors are means over elements", ORW_STAGE_FINETUNE},
+     "dpo: scale of the per-element errors inside the sigmoid; larger values saturate sooner", ORW_STAGE_FINETUNE},
     {"dpo.group", ORW_INT, "samples", "4", 2, 1e6, NULL,
-     "dpo: of one prompt, in one shard, whose best and worst are a pair", ORW_STAGE_FINETUNE},
+     "dpo: size of a group whose best and worst form a pair; its samples share a prompt and a shard",
+     ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
 static orw_status open(orw_method *self, const orw_config *config) {

@@ -9,8 +9,7 @@
 
 const orw_option orw_flow_grpo_options[] = {
     {"flow_grpo.clip", ORW_REAL, "", "1e-3", 1e-9, 1, NULL,
-     "flow_grpo: the probability of a step, per element, is not pushed beyond 1 - and + this of what it was",
-     ORW_STAGE_FINETUNE},
+     "flow_grpo: a step's probability ratio, per element, is clipped to [1 - clip, 1 + clip]", ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
 const orw_method orw_method_flow_grpo = {

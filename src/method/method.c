@@ -8,23 +8,21 @@
 const orw_option orw_method_options[] = {
     {"weight.tau", ORW_REAL, "1/reward", "1", 0, 1e6, NULL, "inverse temperature: w = exp(tau r)", ORW_STAGE_FINETUNE},
     {"weight.normalise", ORW_CHOICE, "", "none", 0, 0, "none|mean|prompt",
-     "none: w as it is (the paper's); mean: divided by its mean over the global batch; prompt: over each prompt's "
-     "samples in it, two or more, so that a hard prompt counts as much as an easy one",
+     "none: raw weights, as in the paper; mean: divide by the batch's mean; prompt: divide by each prompt's mean "
+     "(needs two samples per prompt), so that hard prompts count as much as easy ones",
      ORW_STAGE_FINETUNE},
     {"weight.control_variate", ORW_REAL, "", "0", 0, 1, NULL,
-     "losses w e, e = |v - u|^2, become (w - b) e + b |v - v_old|^2, b this share of the batch's mean weight: the same "
-     "minimiser, less noise, and with 1 no drift where rewards are equal, for one more evaluation (docs/methods.md)",
+     "strength of the control variate, which reduces noise and drift for one more forward pass; 0: the paper's loss. w "
+     "|v - u|^2 becomes (w - b) |v - u|^2 + b |v - v_old|^2, with b this share of the mean weight (docs/methods.md)",
      ORW_STAGE_FINETUNE},
     {"weight.control_limit", ORW_CHOICE, "", "none", 0, 0, "none|stable|local",
-     "what b may be, lest errors of v_old grow where bad samples stay, which long runs with alpha > 0 do not survive; "
-     "local: the mean weight near x_t, told from the reward of the image that v_old sees there, one more score of "
-     "every sample in every update; stable: with alpha > 0, at most the smallest weight of the batch (of the prompt) "
-     "plus alpha, for weights of mean 1 (docs/methods.md)",
+     "limits the control variate's b, without which long runs with alpha > 0 can diverge. stable: at most the smallest "
+     "weight plus alpha; for normalised weights. local: the expected weight at x_t; scores every sample again in every "
+     "update, and can drift in long runs (docs/methods.md)",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"advantage.of", ORW_CHOICE, "", "prompt", 0, 0, "prompt|batch|exponential",
-     "what a sample counts in methods that take an advantage: its reward, standardised over its prompt's samples (the "
-     "batch, where there are no prompts), or over the batch (dgpo: always over its group); exponential: exp(tau r), "
-     "orw's",
+     "how rewards become advantages. prompt: standardised per prompt (over the batch if there are none); batch: over "
+     "the batch; exponential: exp(tau r), as in orw. dgpo standardises within its groups",
      ORW_STAGE_FINETUNE},
     {.key = NULL}};
 

@@ -10,12 +10,12 @@
 
 #include "methods.h"
 
-const orw_option orw_nft_options[] = {{"nft.beta", ORW_REAL, "", "1", 1e-3, 100, NULL,
-                                       "nft: how far v+ and v- stand from v_old, in v - v_old", ORW_STAGE_FINETUNE},
-                                      {"nft.range", ORW_REAL, "", "2", 1e-9, 1e9, NULL,
-                                       "nft: c, the advantage from which on a sample is wholly good",
-                                       ORW_STAGE_FINETUNE},
-                                      {.key = NULL}};
+const orw_option orw_nft_options[] = {
+    {"nft.beta", ORW_REAL, "", "1", 1e-3, 100, NULL,
+     "nft: beta of the positive and negative fields, v_old +- beta (v - v_old)", ORW_STAGE_FINETUNE},
+    {"nft.range", ORW_REAL, "", "2", 1e-9, 1e9, NULL, "nft: the advantage c at which a sample counts as fully positive",
+     ORW_STAGE_FINETUNE},
+    {.key = NULL}};
 
 static orw_status open(orw_method *self, const orw_config *config) {
     (void)config;

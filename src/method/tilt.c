@@ -14,11 +14,10 @@ const orw_option orw_tilt_options[] = {
     {"tilt.beta", ORW_REAL, "reward", "1", 0, 1e6, NULL,
      "tilt: beta of the limit p_ref exp(r / beta); tau beta should be at most 1; 0: orw", ORW_STAGE_FINETUNE},
     {"tilt.points", ORW_INT, "points", "8", 1, 1e5, NULL,
-     "tilt: of the path to each sample, that the log-ratio is estimated from, two evaluations each",
-     ORW_STAGE_FINETUNE},
+     "tilt: points per sample for estimating the log density ratio, two network evaluations each", ORW_STAGE_FINETUNE},
     {"tilt.until", ORW_REAL, "", "0.95", 0.1, 0.9999, NULL,
-     "tilt: the largest t of these points: of details finer than 1 - until the ratio knows little, so that the samples "
-     "go further than p_ref e^{r/beta}",
+     "tilt: largest t in that estimate. It misses details finer than 1 - until, so samples overshoot p_ref exp(r / "
+     "beta)",
      ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
