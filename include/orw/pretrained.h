@@ -1,0 +1,23 @@
+/* pretrained.h - the weights in a folder that transformers has written, a tensor at a time. Not collective. */
+#ifndef ORW_PRETRAINED_H
+#define ORW_PRETRAINED_H
+
+#include "orw/store.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* model.safetensors or its index, else those of the variant fp16 or bf16. ORW_ERR_INPUT: there is none; where PyTorch's
+ * pickles lie in its place the message says how to convert them. */
+orw_status orw_pretrained_open(const char *folder, orw_safetensors **file);
+/* A tensor as float32, of which the file keeps no copy; with `numbers` NULL it is only looked for. ORW_ERR_INPUT: it is
+ * missing, of another shape, or not finite. */
+orw_status orw_pretrained_read(const orw_safetensors *file, const char *name, int rank, const int *shape,
+                               float *numbers);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
