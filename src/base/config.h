@@ -29,4 +29,12 @@ setting *orw_config_find(const orw_config *config, const char *key); /* NULL: no
 /* Parses and stores; the origin goes into error messages. */
 orw_status orw_config_assign(orw_config *config, const char *origin, const char *key, const char *value);
 
+/* Where the comment of a line begins, or else the line's end. */
+char *orw_config_comment(char *line);
+/* Refuses, or warns of, a comment that may be meant as a part of the value; `comment` points into `value`. */
+orw_status orw_config_check_comment(const orw_option *option, const char *origin, const char *value,
+                                    const char *comment);
+/* Would the value come back changed from a file in which it stands without quotes? */
+bool orw_config_needs_quotes(const char *value);
+
 #endif

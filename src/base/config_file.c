@@ -5,21 +5,21 @@
  * ours, which counts them, refuses or repairs what would be read wrongly and keeps the values: inih sees names only. */
 #include "config.h"
 
-#include <ctype.h>
 #include <errno.h>
 #include <ini.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/textfile.h"
+
 typedef struct ini_state {
     orw_config *config;
     const char *path;
-    FILE *file;
-    char *line; /* getline's buffer */
-    size_t capacity;
-    int number;        /* of the line at hand */
-    const char *value; /* in that line */
+    char *rest;    /* of the file's text; NULL at its end */
+    int number;    /* of the line at hand */
+    char *value;   /* in that line, with the comment behind it */
+    char *comment; /* or the line's end */
     orw_status status;
 } ini_state;
 
@@ -30,18 +30,6 @@ __attribute__((format(printf, 2, 3))) static orw_status refuse(ini_state *state,
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
     return state->status = orw_error(ORW_ERR_INPUT, "%s:%d: %s", state->path, state->number, text);
-}
-
-/* The line without comment and surrounding blanks. A comment starts at ; or # at the line's start or after a blank. */
-static char *strip(char *line) {
-    while (isspace((unsigned char)*line)) line++;
-    for (char *c = line; *c; c++) {
-        if ((*c == ';' || *c == '#') && (c == line || isblank((unsigned char)c[-1]))) *c = '\0';
-        if (*c == '\0') break;
-    }
-    size_t length = strlen(line);
-    while (length > 0 && isspace((unsigned char)line[length - 1])) line[--length] = '\0';
-    return line;
 }
 
 static bool is_well_formed(const char *text) {
@@ -59,48 +47,49 @@ static size_t name_length(const char *text) {
     return *text == '[' ? strlen(text) : strcspn(text, "=:");
 }
 
+/* Hands inih the name in `text`, a line without its comment. */
+static orw_status pass_name(ini_state *state, const char *text, char *buffer, int capacity) {
+    size_t length = 0;
+    for (const char *c = text; *c; c++) length += *c != '"'; /* printing doubles them */
+    if (length > ORW_CONFIG_LINE)
+        return refuse(state, "\"%.40s...\" has %zu bytes: expected a line of at most %d", text, strlen(text),
+                      ORW_CONFIG_LINE);
+    if (!is_well_formed(text)) return refuse(state, "\"%.100s\": expected [section] or name = value", text);
+    const size_t name = name_length(text);
+    if (name + 3 > (size_t)capacity)
+        return refuse(state, "\"%.40s...\": expected a name or [section] of at most %d bytes", text, capacity - 3);
+    snprintf(buffer, (size_t)capacity, "%.*s", (int)name, text);
+    strcat(orw_text_trim(buffer), text[name] ? "=\n" : "\n");
+    return ORW_OK;
+}
+
 /* inih's way to ask for a line, after fgets. NULL ends the parsing. */
 static char *next_line(char *buffer, int capacity, void *stream) {
     ini_state *state = stream;
-    if (state->status != ORW_OK) return NULL;
-    errno = 0;
-    ssize_t length = getline(&state->line, &state->capacity, state->file);
-    if (length < 0) {
-        if (!feof(state->file)) {
-            state->status = orw_error(ORW_ERR_INPUT, "%s: cannot read: %s", state->path, strerror(errno));
-        }
-        return NULL;
-    }
+    if (state->status != ORW_OK || !state->rest) return NULL;
+    char *line = orw_text_trim(strsep(&state->rest, "\n"));
     state->number++;
-    char *start = state->line;
-    if (strlen(start) != (size_t)length) {
-        refuse(state, "a NUL byte: expected a text file in UTF-8");
-        return NULL;
-    }
-    /* The line ends of old, which would make one comment of the whole file. */
-    const char *alone = strchr(start, '\r');
-    if (alone && alone[1] != '\n' && alone[1] != '\0') {
-        refuse(state, "a carriage return within a line: expected lines that end in a newline");
-        return NULL;
-    }
-    if (state->number == 1 && strncmp(start, "\xEF\xBB\xBF", 3) == 0) start += 3; /* byte order mark */
-    const char *text = strip(start);
-    if (strlen(text) > ORW_CONFIG_LINE) {
-        refuse(state, "\"%.40s...\" has %zu bytes: expected a line of at most %d", text, strlen(text), ORW_CONFIG_LINE);
-        return NULL;
-    }
-    if (!is_well_formed(text)) {
-        refuse(state, "\"%.100s\": expected [section] or name = value", text);
-        return NULL;
-    }
-    size_t name = name_length(text);
-    if (name + 3 > (size_t)capacity) {
-        refuse(state, "\"%.40s...\": expected a name or [section] of at most %d bytes", text, capacity - 3);
-        return NULL;
-    }
-    state->value = text[name] ? text + name + 1 : "";
-    snprintf(buffer, (size_t)capacity, "%.*s%s\n", (int)name, text, text[name] ? "=" : "");
-    return buffer;
+    state->comment = orw_config_comment(line);
+    state->value = line + name_length(line);
+    state->value += *state->value != '\0';
+    char *text = strndup(line, (size_t)(state->comment - line));
+    state->status = text ? pass_name(state, orw_text_trim(text), buffer, capacity)
+                         : orw_error(ORW_ERR_SYSTEM, "%s: no memory for a line", state->path);
+    free(text);
+    return state->status == ORW_OK ? buffer : NULL;
+}
+
+/* The value of the line at hand, without its comment and without quotes around the whole of it. */
+static orw_status assign(ini_state *state, const setting *target, const char *origin, const char *key) {
+    char *value = state->value;
+    while (orw_text_blank(value)) value += orw_text_blank(value);
+    const bool quoted = *value == '"' || *value == '\'';
+    if (target && !quoted) ORW_CALL(orw_config_check_comment(target->option, origin, value, state->comment));
+    *state->comment = '\0';
+    value = orw_text_trim(value);
+    const char *closing = quoted ? orw_text_closing_quote(value) : NULL;
+    if (closing && !closing[1]) value = orw_text_unquote(value, closing);
+    return orw_config_assign(state->config, origin, key, value);
 }
 
 /* inih's callback for one name and value: nonzero means accepted. */
@@ -116,23 +105,26 @@ static int take(void *user, const char *section, const char *name, const char *n
         return 0;
     }
     snprintf(origin, sizeof origin, "%s:%d", state->path, state->number);
-    state->status = orw_config_assign(state->config, origin, key, state->value);
+    state->status = assign(state, target, origin, key);
     if (target) target->line = state->number;
     return state->status == ORW_OK;
 }
 
 orw_status orw_config_read(orw_config *config, const char *path) {
-    ini_state state = {.config = config, .path = path, .file = fopen(path, "r")};
-    if (!state.file) {
-        return orw_error(ORW_ERR_INPUT, "%s: cannot open this configuration: %s", path, strerror(errno));
-    }
+    enum { most_bytes = 16 << 20 };
+    char *text;
+    FILE *file = fopen(path, "r");
+    if (!file) return orw_error(ORW_ERR_INPUT, "%s: cannot open this configuration: %s", path, strerror(errno));
+    const orw_status status = orw_text_read_stream(file, path, most_bytes, &text);
+    fclose(file);
+    ORW_CALL(status);
+    ini_state state = {.config = config, .path = path, .rest = text};
     for (int i = 0; i < config->count; i++) config->settings[i].line = 0;
     int outcome = ini_parse_stream(next_line, &state, take, &state);
     if (outcome != 0 && state.status == ORW_OK) {
         state.status = orw_error(outcome > 0 ? ORW_ERR_INPUT : ORW_ERR_SYSTEM,
                                  "%s:%d: inih cannot read this line (outcome %d)", path, outcome, outcome);
     }
-    free(state.line);
-    fclose(state.file);
+    free(text);
     return state.status;
 }

@@ -70,7 +70,10 @@ static void print_ini(const setting *s, bool first, FILE *out) {
     const char *key = s->option->key;
     const size_t section = section_length(s);
     if (first) fprintf(out, "[%.*s]\n", (int)section, key);
-    fprintf(out, "%s =%s%s\n", key + section + (section > 0), *s->text ? " " : "", s->text);
+    const bool quoted = orw_config_needs_quotes(s->text);
+    fprintf(out, "%s =%s", key + section + (section > 0), quoted ? " \"" : *s->text ? " " : "");
+    for (const char *c = s->text; *c; c++) fprintf(out, quoted && *c == '"' ? "\"%c" : "%c", *c);
+    fputs(quoted ? "\"\n" : "\n", out);
 }
 
 void orw_config_print_help(const orw_config *config, FILE *out) {

@@ -53,7 +53,7 @@ void orw_config_expectation(const orw_option *option, char *text, size_t capacit
         snprintf(text, capacity, "a finite real%s", range);
         break;
     case ORW_TEXT:
-        snprintf(text, capacity, "one line of text of at most %d bytes without ' ;' and ' #'", longest_value);
+        snprintf(text, capacity, "one line of text of at most %d bytes", longest_value);
         break;
     case ORW_CHOICE:
         snprintf(text, capacity, "one of %s", option->choices);
@@ -94,18 +94,16 @@ static bool canonical_choice(const orw_option *option, const char *item, char *c
     return true;
 }
 
-/* What would not come back the same from an INI file is refused: control characters and starts of comments. */
+/* Control characters would not come back the same from an INI file. */
 static bool canonical_text(const char *item, char *canonical, size_t capacity) {
-    for (const char *c = item; *c; c++) {
-        bool comment = (*c == ';' || *c == '#') && (c == item || c[-1] == ' ');
-        if ((unsigned char)*c < 0x20 || *c == 0x7f || comment) return false;
-    }
+    for (const char *c = item; *c; c++)
+        if ((unsigned char)*c < 0x20 || *c == 0x7f) return false;
     snprintf(canonical, capacity, "%s", item);
     return true;
 }
 
 static bool canonical_word(const char *item, char *canonical, size_t capacity) {
-    return *item && !strpbrk(item, " \t") && canonical_text(item, canonical, capacity);
+    return *item && !strchr(";#", *item) && !strpbrk(item, " \t") && canonical_text(item, canonical, capacity);
 }
 
 static bool canonical_item(const orw_option *option, const char *item, char *canonical, size_t capacity) {

@@ -129,11 +129,45 @@ static const bad_input bad_files[] = {
     {"[train] alpha = 1\n", ":1: ", "[train] alpha = 1", "[section]"},
     {"[]\nalpha = 1\n", ":1: ", "\"[]\"", "[section]"},
     {"[train]\nalpha = 1\n\x7f\x45LF\x01\n", ":3: ", "ELF", "name = value"},
-    {"[train]\n\xEF\xBB\xBF"
-     "alpha = 1\n",
-     ":2: ", "\xEF\xBB\xBF", "'train.alpha'"},
-    {"[train]\nalpha = 1\n\xEF\xBB\xBF[weight]\n", ":3: ", "\xEF\xBB\xBF", "[section]"},
+    {"[weight]\ntaus = 0 ; 0.3\n", ":2: ", "weight.taus", "commas"},
+    {"[train]\nlevels = 1 ;2 ; 4 # wide\n", ":2: ", "train.levels", "commas"},
+    {"score = folder:photos #2\n", ":1: ", "score", "quotes"},
+    {"score = command:near #ff0000\n", ":1: ", "score", "quotes"},
+    {"{\\rtf1\\ansi\n", ": ", "rich text", "plain text"},
 };
+
+static void test_comments_and_quotes(void) {
+    static const char *const lines[][2] = {
+        {"score = \"folder:photos #2\" # mine", "folder:photos #2"},
+        {"score='#1 ; it''s'", "#1 ; it's"},
+        {"score = command:sh -c \"a ; b\"  ; two steps", "command:sh -c \"a ; b\""},
+        {"score = \"a\" or \"b\"", "\"a\" or \"b\""},
+        {"score = a dog's life # the cats' too", "a dog's life"},
+        {"score = folder:photos   # 2000", "folder:photos"},
+        {"score = a#b;c", "a#b;c"},
+        {"score = # none", ""},
+        {"# caf\xe9\n\xef\xbb\xbfscore\xc2\xa0=\xc2\xa0x\xc2\xa0# pasted", "x"},
+    };
+    orw_config *c = fresh();
+    for (size_t i = 0; i < sizeof lines / sizeof *lines; i++) {
+        bool good = read_text(c, lines[i][0]) == ORW_OK && strcmp(orw_config_text(c, "score"), lines[i][1]) == 0;
+        char *printed = orw_config_to_text(c);
+        good = good && read_text(c, printed) == ORW_OK && strcmp(orw_config_text(c, "score"), lines[i][1]) == 0;
+        ok(good, "quotes and comments, line %zu: read, printed and read again", i + 1);
+        free(printed);
+    }
+    ok(read_text(c, "[weight]\ntaus = 1 #, 2\n[train]\nlevels = 2 ; 1 level\nalpha = 2 ; 3\n") == ORW_OK &&
+           orw_config_reals(c, "weight.taus", 0, NULL) == 1 && orw_config_real(c, "train.alpha") == 2,
+       "numbers that are commented out stay so");
+    ok(read_text(c, "score = npy:set # b.npy,y.npy") == ORW_OK, "a comment behind a path");
+    scratch_write("set # b.npy", "", 0);
+    ok(read_text(c, "score = npy:set # b.npy,y.npy") == ORW_ERR_INPUT, "is refused where it cuts the name of a file");
+    static const char wide[] = "\xff\xfes\0c\0o\0r\0e\0=\0\xe9\0\r\0\n\0";
+    ok(orw_config_read(c, scratch_write("wide.conf", wide, sizeof wide - 1)) == ORW_OK &&
+           strcmp(orw_config_text(c, "score"), "\xc3\xa9") == 0,
+       "UTF-16, as PowerShell writes it");
+    orw_config_destroy(&c);
+}
 
 static void test_bad_files(void) {
     for (size_t i = 0; i < sizeof bad_files / sizeof *bad_files; i++) {
@@ -180,8 +214,8 @@ static void test_damaged_files(void) {
     ok(orw_config_read(c, scratch_write("nul.conf", "[train]\nalpha = 1\0 2\n", 21)) == ORW_ERR_INPUT &&
            strstr(orw_error_text(), "nul.conf:2: ") && strstr(orw_error_text(), "NUL"),
        "a NUL byte is refused");
-    ok(read_text(c, "# settings\r[train]\ralpha = 2\r") == ORW_ERR_INPUT && strstr(orw_error_text(), "carriage return"),
-       "so are lines that end in a carriage return alone: they would all be one comment");
+    ok(read_text(c, "# settings\r[train]\ralpha = 5\r") == ORW_OK && orw_config_real(c, "train.alpha") == 5,
+       "a carriage return alone ends a line");
     ok(read_text(c, "# settings\r\n[train]\r\nalpha = 3\r\n") == ORW_OK && orw_config_real(c, "train.alpha") == 3,
        "before a newline it does no harm");
     ok(orw_config_read(c, scratch("absent.conf")) == ORW_ERR_INPUT && strstr(orw_error_text(), "absent.conf"),
@@ -198,8 +232,6 @@ static void test_bad_assignments(void) {
         {"train.alhpa=1", "train.alhpa", "'train.alpha'"},
         {"=1", "unknown key ''", "nearest"},
         {"output.name=two\nlines", "output.name", "one line"},
-        {"output.name=a ;b", "a ;b", "without ' ;'"},
-        {"output.name=#1", "#1", "without"},
         {"", "\"\"", "section.name=value"},
     };
     orw_config *c = fresh();
@@ -344,6 +376,7 @@ static void test_printing(void) {
 int main(void) {
     test_defaults_and_reading();
     test_ends();
+    test_comments_and_quotes();
     test_bad_files();
     test_damaged_files();
     test_bad_assignments();

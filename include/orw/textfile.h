@@ -1,0 +1,37 @@
+/* textfile.h - text and tables as editors and spreadsheets save them, on Windows and Macs, too. Whatever a person
+ * writes for the suite is read through these functions. None is collective. */
+#ifndef ORW_TEXTFILE_H
+#define ORW_TEXTFILE_H
+
+#include "orw/base.h"
+
+#ifdef __cplusplus
+extern "C" {
+#endif
+
+/* A file of at most `most` bytes as a string that the caller frees (NULL after a failure): UTF-16 and UTF-32 become
+ * UTF-8, byte order marks go, every kind of line end becomes \n. Other bytes stay, since comments and names of files
+ * need not be UTF-8: see orw_text_flaw. ORW_ERR_INPUT, with what it is, for a workbook, rich text or binary data. */
+orw_status orw_text_read(const char *path, size_t most, char **text);
+/* The same of an open file, which may be a pipe; `path` names it in errors. */
+orw_status orw_text_read_stream(FILE *file, const char *path, size_t most, char **text);
+
+/* Bytes of the blank that `text` begins with, 0 if it is none. No-break and zero-width spaces are blanks. */
+int orw_text_blank(const char *text);
+/* `text` without blanks at either end; in place. */
+char *orw_text_trim(char *text);
+/* Of a text that begins with a quote, the quote that closes it: a doubled one does not. NULL: there is none. */
+char *orw_text_closing_quote(char *text);
+/* What stands between these two, doubled quotes made single; in place. */
+char *orw_text_unquote(char *opening, const char *closing);
+/* NULL for a line of UTF-8 without control characters; else what is wrong, as the end of a sentence about it. */
+const char *orw_text_flaw(const char *text);
+/* A copy with letters and their accents composed (NFC), which Macs store apart; a text with a flaw, or of over 4 kB, as
+ * it is. The caller frees; NULL: no memory. */
+char *orw_text_composed(const char *text);
+
+#ifdef __cplusplus
+}
+#endif
+
+#endif
