@@ -94,7 +94,7 @@ static void check_network(orw_tape *tape, const char *base, const char *variant)
     p.grads = orw_network_values(network);
     p.inputs = BATCH * (size_t)(height * width * channels);
     const char *kind = orw_network_kind(network);
-    bool image = strcmp(kind, "unet") == 0 || strcmp(kind, "mmdit") == 0 || strcmp(kind, "scene_net") == 0;
+    bool image = strncmp(kind, "unet", 4) == 0 || strcmp(kind, "mmdit") == 0 || strcmp(kind, "scene_net") == 0;
     p.outputs = BATCH * (size_t)(image ? height * width : 1) * (size_t)orw_network_outputs(network);
     orw_stream stream = orw_stream_open(21, ORW_PURPOSE_TEST, 0, 0);
     orw_stream_normals(&stream, p.x, p.inputs);
@@ -144,6 +144,13 @@ int main(void) {
         "height=8 width=12 channel_mult=1,1,2 out_channels=1",
         "fold=2 height=8 width=12 attention_resolutions=6",
         "num_channels=4 channel_mult=32 attention_resolutions=1"};
+    static const char unet2d[] =
+        "kind=unet2d in_channels=2 height=4 width=8 block_out_channels=8,12 layers_per_block=1 norm_num_groups=2 "
+        "attention_head_dim=4 down_block_types=AttnDownBlock2D,DownBlock2D up_block_types=AttnUpBlock2D,UpBlock2D";
+    static const char *const diffusions[] = {
+        "downsample_padding=0",
+        "prediction_type=v_prediction resnet_time_scale_shift=scale_shift downsample_type=resnet upsample_type=resnet "
+        "num_classes=4 mid_block_scale_factor=2 center_input_sample=true out_channels=4 variance_type=learned_range"};
     static const char classifier[] = "kind=classifier in_channels=1 height=8 width=8 classes=4 groups=4";
     static const char *const classifiers[] = {"channels=8,16", "channels=8,12 depth=2 pool=average",
                                               "channels=4,8,8 height=7"};
@@ -167,6 +174,7 @@ int main(void) {
     orw_tape *tape = NULL;
     if (!ok(orw_tape_create(&tape) == ORW_OK, "a tape")) return done_testing();
     for (size_t i = 0; i < sizeof variants / sizeof *variants; i++) check_network(tape, unet, variants[i]);
+    for (size_t i = 0; i < 2; i++) check_network(tape, unet2d, diffusions[i]);
     for (size_t i = 0; i < 3; i++) check_network(tape, classifier, classifiers[i]);
     for (size_t i = 0; i < sizeof transformers / sizeof *transformers; i++) check_network(tape, mmdit, transformers[i]);
     for (size_t i = 0; i < sizeof scene_nets / sizeof *scene_nets; i++) check_network(tape, scene_net, scene_nets[i]);

@@ -1,0 +1,62 @@
+"""theirs.py make DIR | draw FOLDER - diffusers' side of the tests here.
+
+make: writes the small pipelines beside this file, with random weights and a reference.h5 each (diffusers 0.43 made them).
+draw: runs a DDPMPipeline on FOLDER and prints the shape of its images."""
+import sys
+
+import numpy as np
+import torch
+from diffusers import DDIMScheduler, DDPMPipeline, DDPMScheduler, UNet2DModel
+
+SMALL = {"sample_size": 8, "block_out_channels": (4, 8), "layers_per_block": 1, "norm_num_groups": 2, "attention_head_dim": 2,
+         "down_block_types": ("AttnDownBlock2D", "DownBlock2D"), "up_block_types": ("AttnUpBlock2D", "UpBlock2D")}
+CASES = {
+    "noise": ({"downsample_padding": 0, "flip_sin_to_cos": False, "freq_shift": 1, "attention_head_dim": None, "attn_norm_num_groups": 4},
+              DDPMScheduler()),
+    "v": ({"sample_size": (4, 8), "resnet_time_scale_shift": "scale_shift", "upsample_type": "resnet", "num_class_embeds": 3,
+           "mid_block_scale_factor": 1.5, "center_input_sample": True, "time_embedding_dim": 6, "attention_head_dim": 3},
+          DDIMScheduler(prediction_type="v_prediction", beta_schedule="scaled_linear", beta_start=0.00085, beta_end=0.012,
+                        rescale_betas_zero_snr=True)),
+    "image": ({"in_channels": 1, "out_channels": 2, "mid_block_type": None, "down_block_types": ("ResnetDownsampleBlock2D", "DownBlock2D"),
+               "up_block_types": ("ResnetUpsampleBlock2D", "UpBlock2D")},
+              DDPMScheduler(500, prediction_type="sample", beta_schedule="squaredcos_cap_v2", variance_type="learned_range")),
+}
+
+
+def velocity(net, scheduler, t, x, labels):
+    """By way of the predicted noise, whatever the network predicts."""
+    signal = scheduler.alphas_cumprod.double().clamp(min=1e-24)
+    step = np.interp(((1 - t) / t).log(), ((1 - signal) / signal).log() / 2, np.arange(len(signal)))
+    t = t[:, None, None, None]
+    n = torch.hypot(t, 1 - t)
+    z, alpha, sigma = x / n, t / n, (1 - t) / n
+    y = net(z.float(), torch.tensor(step).float(), labels).sample[:, :x.shape[1]]
+    noise = {"epsilon": y, "v_prediction": sigma * z + alpha * y, "sample": (z - alpha * y) / sigma}[scheduler.config.prediction_type]
+    return (x - noise) / t
+
+
+@torch.no_grad()
+def make(folder):
+    import h5py
+    torch.manual_seed(1)
+    for name, (options, scheduler) in CASES.items():
+        net = UNet2DModel(**{**SMALL, **options}).eval()
+        for p in net.parameters():
+            p += 0.05 * torch.randn_like(p)
+        DDPMPipeline(net, scheduler).save_pretrained(f"{folder}/{name}")
+        t = torch.tensor([0.05, 0.2, 0.5, 0.77, 0.95])
+        x = torch.randn(len(t), net.config.in_channels, *np.broadcast_to(net.config.sample_size, 2))
+        labels = torch.arange(len(t)) % 3 if net.config.num_class_embeds else None
+        with h5py.File(f"{folder}/{name}/reference.h5", "w") as file:
+            file.update(t=t, x=x, v=velocity(net, scheduler, t.double(), x.double(), labels).float())
+            if labels is not None:
+                file["class_labels"] = labels
+
+
+def draw(folder):
+    images = DDPMPipeline.from_pretrained(folder)(num_inference_steps=3, output_type="np").images
+    assert np.isfinite(images).all()
+    print(images.shape)
+
+
+{"make": make, "draw": draw}[sys.argv[1]](sys.argv[2])
