@@ -7,7 +7,7 @@ usage: scripts/peer.py [--cases REGEX] [--metrics forward,train] [--modes eager,
 The peer is whatever PyTorch this python3 imports (python3 -m pip install torch torchcfm pot diffusers), at its best: each
 of eager and torch.compile, each with and without channels_last, is tried, and the fastest counts; one that is not ready
 after --patience seconds (1200) is left out, with a word; --settings tries only some, as own+compile+contiguous. The networks are written here, with scaled_dot_product_attention;
-TorchCFM's own U-Nets are tried beside them, and SD3's transformer is diffusers'. They have as many parameters as orw's, or it stops.
+TorchCFM's own U-Nets are tried beside them, and SD3's transformer and ddpm-cifar10 are diffusers'. They have as many parameters as orw's, or it stops.
 With --cores 2 the peer may use two threads or two processes, and orw has two ranks.
 --clock cpu compares processor time, the better judge on one core of a machine that others use as well.
 Rows: case, metric, orw's and the peer's rate in images per second, ratio, the peer's best setting; separated by tabs."""
@@ -21,7 +21,7 @@ UNETS = {
     "unet-cifar": (8, (3, 32, 32), 128, 2, (1, 2, 2, 2), (2,), 32, 64, 1),
     "unet-cifar-small": (16, (3, 32, 32), 32, 2, (1, 2, 2, 2), (2,), 32, 64, 1),
 }
-CASES = [*UNETS, "mmdit-small", "hybrid"]
+CASES = [*UNETS, "ddpm-cifar10", "mmdit-small", "hybrid"]
 LAYOUTS = "contiguous", "channels_last"
 
 
@@ -221,7 +221,7 @@ def own_hybrid(nn, F, torch, batch, width=128, heads=4, channels=48, head=64, wo
 
 def authors(case):
     """Whose networks there are for it. TorchCFM's U-Net has 32 groups, and attention in plain products."""
-    return ["own", "torchcfm"] if case in UNETS and UNETS[case][6] == 32 else ["diffusers"] if case == "mmdit-small" else ["own"]
+    return ["own", "torchcfm"] if case in UNETS and UNETS[case][6] == 32 else ["diffusers"] if case in ("mmdit-small", "ddpm-cifar10") else ["own"]
 
 
 def make_peer(case, author):
@@ -245,6 +245,9 @@ def make_peer(case, author):
                 return self.net(x, encoder_hidden_states=text, pooled_projections=pooled, timestep=1000 * t, return_dict=False)[0]
 
         return Call(), 16, (4, 16, 16)
+    if case == "ddpm-cifar10":
+        from peer_round import Flow
+        return Flow(), 8, (3, 32, 32)
     if case == "hybrid":
         return own_hybrid(nn, F, torch, 16), 16, (3, 32, 32)
     batch, image, channels, blocks, multipliers, attention, groups, head, fold = UNETS[case]
