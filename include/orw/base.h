@@ -169,7 +169,7 @@ typedef struct orw_option {
 #define ORW_STAGE_EVALUATE "evaluate" /* how any policy is sampled and measured: before, in and after fine-tuning */
 
 /* Before a stage: the key is younger than results that people keep, which were made as its preset says. An identity has
- * it only where it is another. */
+ * it only where it is another. It gives way to a key of that name which a program declares itself. */
 #define ORW_STAGE_LATER "+"
 
 typedef struct orw_config orw_config;
@@ -185,6 +185,8 @@ orw_status orw_config_derive(const orw_config *from, const char *const *override
 bool orw_config_has(const orw_config *config, const char *key);      /* is it declared? */
 bool orw_config_is_set(const orw_config *config, const char *key);   /* by orw_config_set */
 bool orw_config_is_given(const orw_config *config, const char *key); /* so, or by the file that was read */
+/* The key's declaration; NULL: it has none. */
+const orw_option *orw_config_option(const orw_config *config, const char *key);
 /* Asked about a key that is not declared before it is refused: does it stand for others, as sweep.tau does for a part
  * of sweep.over? Then the alias sets them and *taken. A derived configuration has it too. */
 typedef orw_status (*orw_config_alias)(const void *context, orw_config *config, const char *origin, const char *key,

@@ -76,6 +76,7 @@ struct orw_reward {
     REWARD(preference)                                                                                                 \
     REWARD(zero_shot)                                                                                                  \
     REWARD(brightness)                                                                                                 \
+    REWARD(clip)                                                                                                       \
     REWARD(command)                                                                                                    \
     REWARD(plugin)
 #define ORW_REWARD_DECLARED(name)                                                                                      \
@@ -124,6 +125,9 @@ extern const orw_option orw_rewards_options[]; /* "evaluate.rewards" */
  * one that the host has what it takes for; with `tries` also where a command or a plugin gives no number for a grey
  * image. Asks for no model. Not collective. */
 orw_status orw_rewards_check(const orw_reward_host *host, bool tries);
+/* Reads the large models of rewards that were checked into memory once per node, where opening finds them; without this
+ * each process reads its own. Collective. */
+orw_status orw_rewards_share(orw_comm *comm, const orw_reward_host *host);
 /* Does one of them need the host's model of this role? Of rewards that were checked. */
 bool orw_rewards_need(const orw_reward_host *host, const char *role);
 /* Opens them, and asks the host for the models they need. Collective where the host's `model` is. */

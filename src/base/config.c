@@ -13,6 +13,23 @@ setting *orw_config_find(const orw_config *config, const char *key) {
     return NULL;
 }
 
+const orw_option *orw_config_option(const orw_config *config, const char *key) {
+    const setting *found = orw_config_find(config, key);
+    return found ? found->option : NULL;
+}
+
+static bool is_younger(const orw_option *option) {
+    return option->stage && *option->stage == *ORW_STAGE_LATER;
+}
+
+/* A program may have had a key of its own before the library got one of that name. */
+static bool gives_way(const orw_option *option, const orw_option *const *tables) {
+    for (; is_younger(option) && *tables; tables++)
+        for (const orw_option *other = *tables; other->key; other++)
+            if (!is_younger(other) && strcmp(other->key, option->key) == 0) return true;
+    return false;
+}
+
 static orw_status declare(orw_config *config, const orw_option *option) {
     const char *dot = strchr(option->key, '.');
     if (!*option->key || dot == option->key || (dot && !dot[1]) || strlen(option->key) > 48) {
@@ -44,7 +61,7 @@ orw_status orw_config_create(orw_config **config, const orw_option *const *table
     }
     for (const orw_option *const *table = tables; *table; table++) {
         for (const orw_option *option = *table; option->key; option++) {
-            orw_status status = declare(new, option);
+            orw_status status = gives_way(option, tables) ? ORW_OK : declare(new, option);
             if (status == ORW_OK) continue;
             orw_config_destroy(config);
             return status == ORW_ERR_INPUT ? orw_error(ORW_ERR_INTERNAL, "%s", orw_error_text()) : status;

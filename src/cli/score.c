@@ -2,6 +2,7 @@
 #include "rewards.h"
 
 #include <limits.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -27,9 +28,14 @@ static void print_header(const orw_rewards *rewards) {
     printf("\n");
 }
 
+/* NaN without its sign, which readers of tables do not know. */
+static double printed(float value) {
+    return isnan(value) ? (double)NAN : (double)value;
+}
+
 static void print_line(const orw_rewards *rewards, int index, const float *each) {
-    printf("%d\t%.9g", index, (double)orw_rewards_sum(rewards, each));
-    for (int p = 0; p < rewards->count && orw_rewards_is_sum(rewards); p++) printf("\t%.9g", (double)each[p]);
+    printf("%d\t%.9g", index, printed(orw_rewards_sum(rewards, each)));
+    for (int p = 0; p < rewards->count && orw_rewards_is_sum(rewards); p++) printf("\t%.9g", printed(each[p]));
     printf("\n");
 }
 

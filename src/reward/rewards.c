@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "clip.h"
 #include "expression.h"
 
 const orw_option orw_rewards_options[] = {
@@ -105,7 +106,7 @@ static orw_status refuse_unused(const orw_reward_host *host, const orw_reward_te
         const char *name = orw_reward_kind(i)->name;
         const bool used = is_asked_for(name, terms, count) || (host->reads && strcmp(host->reads, name) == 0);
         for (const orw_option *option = own_keys[i]; option->key && !used; option++)
-            if (host->config && orw_config_has(host->config, option->key) &&
+            if (host->config && orw_config_option(host->config, option->key) == option &&
                 orw_config_is_set(host->config, option->key))
                 return orw_error(ORW_ERR_INPUT,
                                  "%s: found %s, but no reward is %s; expected one that reads it, or nothing",
@@ -140,7 +141,7 @@ orw_status orw_rewards_check(const orw_reward_host *host, bool tries) {
     return ORW_OK;
 }
 
-bool orw_rewards_need(const orw_reward_host *host, const char *role) {
+static bool asks_for(const orw_reward_host *host, const orw_reward *wanted) {
     static const char *const keys[] = {"reward", "evaluate.rewards"};
     for (int k = 0; k < 2; k++) {
         orw_reward_term terms[ORW_MOST_REWARDS];
@@ -148,10 +149,20 @@ bool orw_rewards_need(const orw_reward_host *host, const char *role) {
         int count = 0;
         if (orw_reward_cut(keys[k], orw_config_text(host->config, keys[k]), k == 1, terms, &count) != ORW_OK) continue;
         for (int i = 0; i < count; i++)
-            if (find_kind(keys[k], &terms[i], host, &kind) == ORW_OK && kind->model && strcmp(kind->model, role) == 0)
-                return true;
+            if (find_kind(keys[k], &terms[i], host, &kind) == ORW_OK && kind == wanted) return true;
     }
     return false;
+}
+
+bool orw_rewards_need(const orw_reward_host *host, const char *role) {
+    const orw_reward *kind;
+    for (int i = 0; (kind = orw_reward_kind(i)); i++)
+        if (kind->model && strcmp(kind->model, role) == 0 && asks_for(host, kind)) return true;
+    return false;
+}
+
+orw_status orw_rewards_share(orw_comm *comm, const orw_reward_host *host) {
+    return asks_for(host, &orw_reward_clip) ? orw_clip_share(comm, host) : ORW_OK;
 }
 
 /* ---------------------------------------------------------------- opened ---------------------------------------- */
