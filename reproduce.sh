@@ -18,6 +18,8 @@ cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")"
 . scripts/attend.sh
 . scripts/launch.sh
 . scripts/abreast.sh
+. scripts/stage-times.sh
+. scripts/stage-figures.sh
 
 BUILD=${BUILD:-build}
 stages=()
@@ -154,93 +156,6 @@ experiments() {
         # A profile that begins with "# By request" runs under --only alone.
         if [ -f "$conf" ] && ! head -n 1 "$conf" | grep -q '^# By request'; then basename "$(dirname "$conf")"; fi
     done | awk '!seen[$0]++'
-}
-
-# ---------------------------------------------------------------- time
-
-current='' # the stage under way, for the record that an interruption leaves
-current_ranks=1
-started=''
-outcome=''
-
-# Of the machine, or as many of them as this job may use; nproc alone obeys OMP_NUM_THREADS, which is about something else.
-cores() { env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc; }
-now() { date +%s.%N; }
-since() { awk -v a="$1" -v b="$(now)" 'BEGIN { printf "%.1f", b - a }'; }
-human() {
-    awk -v s="$1" 'BEGIN {
-        if (s < 90) printf "%.0f s", s; else if (s < 5400) printf "%.0f min", s / 60; else if (s < 172800) printf "%.1f h", s / 3600;
-        else printf "%.0f days", s / 86400 }'
-}
-
-# How many of its profile's runs an experiment makes with the options given, as a factor; 1 where there are none or nobody can tell.
-share_of_runs() {
-    local program=$BUILD/bin/$1 conf=experiments/$1/$profile.conf all asked
-    [ ${#options[@]} -gt 0 ] && [ -x "$program" ] || { echo 1; return; }
-    all=$( ("$program" "$conf" --runs 2> /dev/null || true) | grep -c . || true)
-    asked=$( ("$program" "$conf" "${options[@]}" --runs 2> /dev/null || true) | grep -c . || true)
-    awk -v all="$all" -v asked="$asked" 'BEGIN { print (all && asked ? asked / all : 1) }'
-}
-
-# Seconds that scripts/expected-times.tsv gives for a stage, scaled from the cores it was measured on to ours.
-expected() {
-    local share=1
-    case $1 in run/*) share=$(share_of_runs "${1#run/}") ;; esac
-    awk -v stage="$1" -v profile="$profile" -v np="$2" -v share="$share" '
-        !/^#/ && $1 == stage && ($2 == profile || $2 == "any") {
-            found = 1
-            print share * ($4 > 0 ? $3 * $4 / np : $3)
-            exit
-        }
-        END { if (!found) print "unknown" }' scripts/expected-times.tsv
-}
-
-# What everything that was asked for takes from nothing.
-say_total() {
-    local stage names=() total about=about
-    for stage in "${stages[@]}"; do
-        case $stage in
-            # shellcheck disable=SC2207
-            all) names+=(setup build data $(experiments | sed 's,^,run/,') figures) ;;
-            # shellcheck disable=SC2207
-            run) names+=($(experiments | sed 's,^,run/,')) ;;
-        esac
-    done
-    [ ${#names[@]} -gt 0 ] || return 0
-    [ "${np:-$(cores)}" -le 16 ] || about='at least' # a sweep has no more runs than it has
-    total=$(for stage in "${names[@]}"; do expected "$stage" "${np:-$(cores)}"; done |
-        awk '$1 != "unknown" { sum += $1 } END { printf "%.0f", sum }')
-    [ "$total" -eq 0 ] || printf 'profile %s on %s ranks: %s %s in all (scripts/expected-times.tsv), less for what is already there\n' \
-        "$profile" "${np:-$(cores)}" $about "$(human "$total")"
-}
-
-begin() { # begin STAGE RANKS
-    local seconds
-    go_on
-    current=$1
-    current_ranks=$2
-    started=$(now)
-    outcome="done"
-    seconds=$(expected "$1" "$2")
-    if [ "$seconds" = unknown ]; then
-        printf '== %s\n' "$1"
-    else
-        printf '== %s: about %s, less for what is already there\n' "$1" "$(human "$seconds")"
-    fi
-}
-
-# Prints what the stage took and appends it to times.tsv (which the report shows).
-finish() {
-    local seconds
-    seconds=$(since "$started")
-    printf '== %s: %s, %s s\n' "$current" "$outcome" "$seconds"
-    case $current in check | verify | rerun | clean) ;; *) mkdir -p "$out" 2> /dev/null || true ;; esac
-    if [ -w "$out" ]; then
-        [ -f "$out/times.tsv" ] || printf '# when\tstage\tprofile\tranks\tseconds\toutcome\n' > "$out/times.tsv"
-        printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$current" "$profile" "$current_ranks" "$seconds" \
-            "$outcome" >> "$out/times.tsv"
-    fi
-    current=''
 }
 
 interrupted() {
@@ -402,81 +317,6 @@ interrupted_by_hand() {
     # Runs side by side are started where Ctrl-C does not reach them.
     [ -z "$attended" ] || kill -s TERM -- "$attended" 2> /dev/null || true
     exit 130
-}
-
-# Everything that the figures depend on; those that are still as drawn from it are kept.
-figures_inputs() {
-    {
-        find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \) -print
-        find analysis -type f
-        find results/published -name claims.tsv 2> /dev/null || true
-    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$BUILD/bin/orw"; printf '%s\n' "$profile"; } | sha256sum | cut -d ' ' -f 1
-}
-
-drawn=' ' # the experiments whose figures this process has drawn as they ended
-
-# stage_figures [EXPERIMENT]: all that are there, or those of one that has ended, and the report.
-stage_figures() {
-    [ -x "$BUILD/bin/orw" ] || die "$BUILD/bin/orw: missing, expected it built (./reproduce.sh build)"
-    [ -n "$(find -L "$out" -path "$out/figures" -prune -o \( -name '*.h5' -o -path '*/runs/*/provenance.tsv' \) -print -quit 2> /dev/null)" ] ||
-        die "$out: no results there, expected those of a run (./reproduce.sh run --profile $profile)"
-    command -v gnuplot > /dev/null || die "gnuplot: not found, expected it for the figures (docs/requirements.md)"
-    need_out
-    begin figures 1
-    exec 4> "$out/.figures.lock"
-    if command -v flock > /dev/null && ! flock --nonblock 4; then
-        echo "figures: others draw in $out; waiting for them"
-        attend TERM flock 4 || go_on # without locks: at one's own risk
-    fi
-    if are_drawn; then
-        outcome="up to date"
-    elif [ $# -gt 0 ]; then
-        attend TERM draw "$1/"
-        drawn="$drawn$1 "
-    elif are_drawn_now; then
-        attend TERM stamp
-    elif [ -n "$only" ]; then # the other experiments' figures stay as they are
-        case $drawn in *" $only "*) ;; *) attend TERM draw "$only/" ;; esac
-    else
-        attend TERM draw
-    fi
-    exec 4>&-
-    finish
-    printf 'report: %s\n' "$out/report.html"
-}
-
-are_drawn() {
-    inputs=$(figures_inputs)
-    [ "$inputs" = "$(head -n 1 "$out/figures/stamp" 2> /dev/null)" ] && (cd "$out" && tail -n +2 figures/stamp | sha256sum --check --status)
-}
-
-# Whether this process has drawn all there is to draw; one that has drawn nothing has the report's folder to make.
-are_drawn_now() {
-    local name
-    [ "$drawn" != ' ' ] || return 1
-    for name in analysis/*/figures.sh; do
-        name=$(basename "$(dirname "$name")")
-        case "$drawn" in *" $name "*) ;; *) [ ! -d "$out/$name" ] || return 1 ;; esac
-    done
-}
-
-draw() { # draw [EXPERIMENT/]
-    local hidden='^$' # lines that are not shown
-    [ "$quiet" = no ] || hidden='^figures: drawn'
-    ORW=$BUILD/bin/orw analysis/figures.sh "$out" "$profile" "$@" | { grep -v "$hidden" || true; }
-    if [ $# -gt 0 ]; then report; else stamp; fi
-}
-
-report() { analysis/report.pl --out "$out" --profile "$profile"; }
-
-stamp() {
-    report
-    cd "$out"
-    {
-        printf '%s\n' "$inputs"
-        find figures report.html claims.tsv -type f ! -path 'figures/stamp*' | sort | xargs -d '\n' sha256sum
-    } > figures/stamp.new
-    mv figures/stamp.new figures/stamp
 }
 
 stage_all() {

@@ -1,0 +1,77 @@
+# stage-figures.sh - the stage that draws what is not up to date and writes the report. Sourced by reproduce.sh.
+# shellcheck shell=bash disable=SC2154,SC2034 # shares its variables with reproduce.sh
+
+# Everything that the figures depend on; those that are still as drawn from it are kept.
+figures_inputs() {
+    {
+        find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \) -print
+        find analysis -type f
+        find results/published -name claims.tsv 2> /dev/null || true
+    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$BUILD/bin/orw"; printf '%s\n' "$profile"; } | sha256sum | cut -d ' ' -f 1
+}
+
+drawn=' ' # the experiments whose figures this process has drawn as they ended
+
+# stage_figures [EXPERIMENT]: all that are there, or those of one that has ended, and the report.
+stage_figures() {
+    [ -x "$BUILD/bin/orw" ] || die "$BUILD/bin/orw: missing, expected it built (./reproduce.sh build)"
+    [ -n "$(find -L "$out" -path "$out/figures" -prune -o \( -name '*.h5' -o -path '*/runs/*/provenance.tsv' \) -print -quit 2> /dev/null)" ] ||
+        die "$out: no results there, expected those of a run (./reproduce.sh run --profile $profile)"
+    command -v gnuplot > /dev/null || die "gnuplot: not found, expected it for the figures (docs/requirements.md)"
+    need_out
+    begin figures 1
+    exec 4> "$out/.figures.lock"
+    if command -v flock > /dev/null && ! flock --nonblock 4; then
+        echo "figures: others draw in $out; waiting for them"
+        attend TERM flock 4 || go_on # without locks: at one's own risk
+    fi
+    if are_drawn; then
+        outcome="up to date"
+    elif [ $# -gt 0 ]; then
+        attend TERM draw "$1/"
+        drawn="$drawn$1 "
+    elif are_drawn_now; then
+        attend TERM stamp
+    elif [ -n "$only" ]; then # the other experiments' figures stay as they are
+        case $drawn in *" $only "*) ;; *) attend TERM draw "$only/" ;; esac
+    else
+        attend TERM draw
+    fi
+    exec 4>&-
+    finish
+    printf 'report: %s\n' "$out/report.html"
+}
+
+are_drawn() {
+    inputs=$(figures_inputs)
+    [ "$inputs" = "$(head -n 1 "$out/figures/stamp" 2> /dev/null)" ] && (cd "$out" && tail -n +2 figures/stamp | sha256sum --check --status)
+}
+
+# Whether this process has drawn all there is to draw; one that has drawn nothing has the report's folder to make.
+are_drawn_now() {
+    local name
+    [ "$drawn" != ' ' ] || return 1
+    for name in analysis/*/figures.sh; do
+        name=$(basename "$(dirname "$name")")
+        case "$drawn" in *" $name "*) ;; *) [ ! -d "$out/$name" ] || return 1 ;; esac
+    done
+}
+
+draw() { # draw [EXPERIMENT/]
+    local hidden='^$' # lines that are not shown
+    [ "$quiet" = no ] || hidden='^figures: drawn'
+    ORW=$BUILD/bin/orw analysis/figures.sh "$out" "$profile" "$@" | { grep -v "$hidden" || true; }
+    if [ $# -gt 0 ]; then report; else stamp; fi
+}
+
+report() { analysis/report.pl --out "$out" --profile "$profile"; }
+
+stamp() {
+    report
+    cd "$out"
+    {
+        printf '%s\n' "$inputs"
+        find figures report.html claims.tsv -type f ! -path 'figures/stamp*' | sort | xargs -d '\n' sha256sum
+    } > figures/stamp.new
+    mv figures/stamp.new figures/stamp
+}
