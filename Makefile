@@ -15,7 +15,7 @@ CPPFLAGS := -Iinclude -I$(BUILD)/include -D_GNU_SOURCE $(shell $(PKG) --cflags $
 CFLAGS   := -std=gnu11 -O2 -g -fno-math-errno -fno-trapping-math -ffp-contract=off \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one.
-LDLIBS   := $(filter-out -lgslcblas,$(shell $(PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(call HDF5,--libs) -linih -lmvec -lm
+LDLIBS   := $(filter-out -lgslcblas,$(shell $(PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(call HDF5,--libs) -linih -lm
 KERNEL_OPTIMISE := -O3
 ifneq ($(SANITIZE)$(FUZZER),)
 CFLAGS   += -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
@@ -39,7 +39,7 @@ LIBRARY   := $(BUILD)/liborw.a
 
 # The kernels that dominate the time are compiled once per instruction set and chosen when the program starts.
 ISAS      := portable
-ifeq ($(shell uname -m),x86_64)
+ifneq ($(filter x86_64%,$(shell $(CC) -dumpmachine 2>/dev/null)),)
 ISAS      += avx2 avx512
 endif
 ISA_portable := 
@@ -64,7 +64,7 @@ endif
 .PRECIOUS: $(BUILD)/obj/%.o # of programs that are linked by pattern rules
 help:
 	@echo "make build      the library, $(BUILD)/bin/orw and the experiments' drivers"
-	@echo "make install    to PREFIX=/usr/local: programs, library (SHARED=no: static alone), headers, profiles, data, man pages, completion"
+	@echo "make install    to PREFIX=/usr/local: programs, library (SHARED=no: static alone), headers, profiles, data, manual, completion"
 	@echo "make dist       a tarball of the sources that builds without git"
 	@echo "make check      build and run the tests (TAP, under prove)"
 	@echo "make bench      time the kernels, the models and the loop"
@@ -165,16 +165,18 @@ fuzzers: $(filter $(BUILD)/tests/fuzz/%,$(TESTS))
 # make install PREFIX=/opt/orw DESTDIR=/tmp/package SHARED=no. install-built compares no flags and makes nothing: what is in $(BUILD) is installed.
 PREFIX  ?= /usr/local
 SHARED  ?= yes
+# The number rises when a public structure or function changes, or goes: programs linked against the old one would compute nonsense.
+SONAME  := liborw.so.0
 VERSION   = $(shell sed -n 's/^version: *//p' CITATION.cff)
 install: build $(if $(filter yes,$(SHARED)),shared)
 	@$(MAKE) --no-print-directory install-built
 install-built:
 	@CC='$(CC)' CFLAGS='$(filter-out -Iinclude -I$(BUILD)/include -D_GNU_SOURCE,$(CPPFLAGS))' LIBS='$(LDLIBS)' VERSION='$(VERSION)' \
-	  BUILD='$(BUILD)' SHARED='$(SHARED)' scripts/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
+	  BUILD='$(BUILD)' SHARED='$(SHARED)' SONAME='$(SONAME)' scripts/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
 # The library's objects once more, position-independent, in a folder of their own: programs are linked statically and stay as fast as they are.
 shared:
-	@$(MAKE) --no-print-directory BUILD=$(BUILD)/shared CFLAGS_EXTRA='$(CFLAGS_EXTRA) -fPIC' $(BUILD)/shared/liborw.so.0
-$(BUILD)/liborw.so.0: $(LIBRARY)
+	@$(MAKE) --no-print-directory BUILD=$(BUILD)/shared CFLAGS_EXTRA='$(CFLAGS_EXTRA) -fPIC' $(BUILD)/shared/$(SONAME)
+$(BUILD)/$(SONAME): $(LIBRARY)
 	$(CC) -shared $(LDFLAGS) -Wl,-soname,$(@F) -Wl,-z,defs -o $@ -Wl,--whole-archive $< -Wl,--no-whole-archive $(LDLIBS)
 # What git knows, as it was committed last; it builds without git.
 dist:

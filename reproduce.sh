@@ -2,7 +2,8 @@
 # reproduce.sh - from a fresh clone to the figures and the report. `./reproduce.sh --help` says what it does.
 #
 # One function per stage, in the order in which they run. A stage looks at what is there and does the rest, so that calling it
-# again costs seconds. scripts/needs.sh knows what must be installed, analysis/figures.sh draws.
+# again costs seconds. scripts/needs.sh knows what must be installed, analysis/figures.sh draws. `orw reproduce` is this script
+# too, with programs that are built already (scripts/where.sh).
 set -euo pipefail
 export LC_ALL=C # decimal points, one order of names
 
@@ -12,21 +13,25 @@ trap signals=1 TERM USR1
 
 unset CDPATH
 
-called_from=$PWD
-cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")"
-. scripts/needs.sh
-. scripts/attend.sh
-. scripts/launch.sh
-. scripts/abreast.sh
-. scripts/stage-times.sh
-. scripts/stage-figures.sh
+root=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+. "$root/scripts/where.sh"
+. "$root/scripts/needs.sh"
+. "$root/scripts/attend.sh"
+. "$root/scripts/launch.sh"
+. "$root/scripts/abreast.sh"
+. "$root/scripts/stage-times.sh"
+. "$root/scripts/stage-figures.sh"
+. "$root/scripts/stage-clean.sh"
 
-BUILD=${BUILD:-build}
+me=reproduce.sh again=./reproduce.sh
+! through_orw || me="orw ${ORW_COMMAND:-reproduce}" again='orw reproduce'
+unset ORW_COMMAND
 stages=()
 profile=quick
 is_named=no # the profile, by --profile
 np=''
 only=''
+own='' # the file of --conf
 out=$PWD/results/ # the profile's folder in it
 yes=no
 replaced=no
@@ -34,47 +39,72 @@ quiet=no
 verbose=no
 options=() # for the experiments' programs
 
-usage() {
+usage_through_orw() {
+    cat <<'END'
+usage: orw reproduce [STAGE...] [OPTION...]
+
+Works in the current folder: results go there, and paths count from there. `orw home` prints where the profiles are.
+
+Stages (none named: all)
+  setup      look for the launcher, gnuplot and perl
+  check      try programs, launcher and gnuplot on a tiny run (seconds)
+  all        setup, data, run, figures
+  clean      remove what was drawn; run files stay
+END
+}
+
+usage_in_source() {
     cat <<'END'
 Usage: ./reproduce.sh [STAGE...] [OPTION...]
 
+Works in the folder of this script: results go there, and a path in --set counts from there.
+
 Stages (none named: all)
   setup      install what is missing (apt as root or through sudo; elsewhere: list it and stop)
-  build      compile the library, the tool and the experiments
+  build      compile the library, the tool and the experiments, into $BUILD (default build)
+  check      setup, then the tests (with CI=true in the environment warnings are errors)
+  all        setup, build, data, run, figures
+  clean      remove what was built and drawn; run files stay
+END
+}
+
+usage() {
+    if through_orw; then usage_through_orw; else usage_in_source; fi || return
+    cat <<'END'
   data       verify the data sets' checksums
   run        run the experiments of the profile; skips complete runs, continues interrupted ones
   figures    export the tables, draw the figures, write report.html and claims.tsv
-  all        setup, build, data, run, figures
-  check      setup, then the tests (with CI=true in the environment warnings are errors)
+  report     the same as figures
   verify     compute every published verdict again from the tables in results/published (seconds), then one published number of each
              experiment by running its beginning again: is it where single published runs lie?
-  clean      remove what was built and drawn; run files stay. With --replaced: list and remove the results of other settings instead,
-             which runs have moved aside to DIR.replaced-N
 
 Options
   --profile NAME   smoke | quick | standard | methods | controls | fashion | photographs | cubes | paper (default quick; of figures alone, that of the results)
   --np N           MPI ranks (default: all cores); never more than an experiment has shards; results do not depend on it. A sweep of as
                    many runs or more is run side by side, each on one
   --only NAME      one experiment, a folder of experiments/
+  --conf FILE      an experiment of your own in place of a profile; paths and results count from the current folder
+  --run NAME       only this group of runs, or GROUP/NAME
   --out DIR        where results go (default results/PROFILE)
-  --set KEY=VALUE  override a configuration key of every experiment that is run; may be repeated. A path in it counts from the folder of this script
+  --set KEY=VALUE  override a configuration key of every experiment that is run; may be repeated
+  --replaced       with clean: list and remove the results of other settings instead, which runs have moved aside to DIR.replaced-N
   -q, --quiet      no progress: stages, warnings, errors, where the results are
   -v, --verbose    each command; a line of progress every five seconds
   --yes            do not ask before installing
+  --version        version and commit
   --help           this text
 
 SIGTERM and SIGUSR1 stop a run at the end of its round, with a checkpoint, and whatever else is under way at once; exit status 75
 where something is left to do, and the same command goes on.
 
 Environment
-  BUILD            folder of the build (default build)
   MPIRUN           launcher, called as `$MPIRUN -n N PROGRAM ...` (default: mpirun with fitting options)
   OMPI_MCA_...     settings of Open MPI; ours give way to them
 END
 }
 
 die() {
-    printf 'reproduce.sh: %s\n' "$*" >&2
+    printf '%s: %s\n' "$me" "$*" >&2
     exit 2
 }
 
@@ -87,37 +117,51 @@ parse_arguments() {
         shift
         case $argument in
             --help | -h) usage || exit 2; exit 0 ;;
+            --version) print_version "$me" || exit 2; exit 0 ;;
             --yes) yes=yes; continue ;;
             --replaced) replaced=yes; continue ;;
             --quiet | -q) quiet=yes; options+=(--quiet); continue ;;
             --verbose | -v) options+=(--verbose); verbose=yes; continue ;;
             --*=*) value=${argument#*=}; argument=${argument%%=*} ;;
-            --profile | --np | --only | --out | --set)
+            --profile | --np | --only | --out | --set | --run | --conf)
                 [ $# -gt 0 ] || die "$argument: found no value, expected one (see --help)"
                 value=$1
                 shift ;;
-            -*) die "unknown option $argument: expected --profile, --np, --only, --out, --set, --quiet, --verbose, --yes or --help" ;;
+            -*) die "unknown option $argument: expected --profile, --np, --only, --conf, --run, --out, --set, --quiet, --verbose, --yes or --help" ;;
             setup | build | data | run | figures | all | check | verify | clean) stages+=("$argument"); continue ;;
-            *) die "unknown stage $argument: expected setup, build, data, run, figures, all, check, verify or clean" ;;
+            report) stages+=(figures); continue ;;
+            *) die "unknown stage $argument: expected setup, build, data, run, figures, report, all, check, verify or clean" ;;
         esac
         case $argument in
             --profile) profile=$value; is_named=yes ;;
             --np) np=$value ;;
             --only) only=${value%/} ;;
             --out) out=$value ;;
-            --set) options+=(--set "$value") ;;
-            *) die "unknown option $argument: expected --profile, --np, --only, --out, --set, --quiet, --verbose, --yes or --help" ;;
+            --set | --run) options+=("$argument" "$value") ;;
+            --conf) [ -n "$value" ] || die "--conf: found '', expected a file"; own=$value ;;
+            *) die "unknown option $argument: expected --profile, --np, --only, --conf, --run, --out, --set, --quiet, --verbose, --yes or --help" ;;
         esac
     done
     [ ${#stages[@]} -gt 0 ] || stages=(all)
-    [ "$is_named" = yes ] || profile=$(profile_of_results)
+}
+
+check_arguments() {
+    if [ -n "$own" ]; then
+        [ "$is_named" = no ] || die "--profile: found with --conf, expected one of the two"
+        take_configuration "$own"
+        export ORW_EXPERIMENT=${own%/*}
+        [ "$out" != "$PWD/results/" ] || out=results/$profile
+    elif [ "$is_named" = no ]; then
+        profile=$(profile_of_results)
+    elif ! [[ $profile =~ ^[a-z]+$ ]] || ! is_profile; then
+        die "--profile: found '$profile', expected $("$root/scripts/profiles.sh" or)"
+    fi
     if [ "$replaced" = yes ] && [ "${stages[*]}" != clean ]; then die "--replaced: found without the stage clean alone"; fi
-    [[ $profile =~ ^[a-z]+$ ]] && { scripts/profiles.sh | grep -qxF "$profile" || compgen -G "experiments/*/$profile.conf" > /dev/null; } || die "--profile: found '$profile', expected $(scripts/profiles.sh or)"
     case $np in
         '') ;;
         *[!0-9]* | 0*) die "--np: found '$np', expected a whole number from 1 up" ;;
     esac
-    if [ -n "$only" ] && [ ! -f "experiments/$only/$profile.conf" ]; then
+    if [ -n "$only" ] && [ ! -f "${tree}experiments/$only/$profile.conf" ]; then
         die "--only: found '$only', expected one of: $(experiments | paste -sd ' ')"
     fi
     case $out in
@@ -128,7 +172,13 @@ parse_arguments() {
         *) out=$called_from/$out ;;
     esac
     out=$(realpath -m "$out") # the folder itself: find does not follow a link to it
+    refuse_installation "$out"
 }
+
+is_profile() (
+    cd "$root"
+    scripts/profiles.sh | grep -qxF "$profile" || compgen -G "experiments/*/$profile.conf" > /dev/null
+)
 
 # Where none is named: that of the results whose figures are asked for, else quick.
 profile_of_results() {
@@ -140,19 +190,36 @@ profile_of_results() {
     fi
     case $found in
         '') printf quick ;;
-        *[!a-z]*) die "$out: results of several profiles ($(paste -sd ' ' <<< "$found")), expected --profile with one of them" ;;
+        *[!A-Za-z0-9_]*) die "$out: results of several profiles ($(paste -sd ' ' <<< "$found")), expected --profile with one of them" ;;
         *) printf '%s' "$found" ;;
     esac
 }
 
+# Sets $program, and $call: the command that runs an experiment with the options given.
+call_of() { # call_of EXPERIMENT
+    if [ -n "$own" ]; then
+        program=$bin/orw
+        call=(env -C "$called_from" "$(realpath -m "$program")" run "$own")
+    else
+        program=$bin/$1
+        call=("$program" "${tree}experiments/$1/$profile.conf")
+    fi
+    call+=(${options[@]+"${options[@]}"})
+}
+
 # The experiments that have the profile, or the one that --only names; first what is most worth looking at, and short.
 experiments() {
-    local conf
-    if [ -n "${only:-}" ] && [ -f "experiments/$only/$profile.conf" ]; then
+    local conf program call
+    if [ -n "$own" ]; then # the file's name stands in until it can be read
+        call_of "$profile"
+        "${call[@]}" --print-config 2> /dev/null | name_of_experiment | grep . || echo "$profile"
+        return
+    fi
+    if [ -n "${only:-}" ] && [ -f "${tree}experiments/$only/$profile.conf" ]; then
         printf '%s\n' "$only"
         return
     fi
-    for conf in experiments/{target_image,theory}/"$profile".conf experiments/*/"$profile".conf; do
+    for conf in "$tree"experiments/{target_image,theory}/"$profile".conf "$tree"experiments/*/"$profile".conf; do
         # A profile that begins with "# By request" runs under --only alone.
         if [ -f "$conf" ] && ! head -n 1 "$conf" | grep -q '^# By request'; then basename "$(dirname "$conf")"; fi
     done | awk '!seen[$0]++'
@@ -164,7 +231,7 @@ interrupted() {
         outcome=stopped
         finish
     fi
-    [ "$status" -le 2 ] || printf 'reproduce.sh: stopped; the same command goes on where it was\n' >&2
+    [ "$status" -le 2 ] || printf '%s: stopped; the same command goes on where it was\n' "$me" >&2
     exit "$status"
 }
 
@@ -177,6 +244,11 @@ state_of() { { find -L "$@" -type f -printf '%p %s %T@\n' 2> /dev/null || true; 
 # ---------------------------------------------------------------- stages
 
 stage_setup() {
+    if through_orw; then
+        need_launcher
+        need_drawing_tools
+        return
+    fi
     begin setup 1
     needs_install "$yes"
     finish
@@ -184,13 +256,14 @@ stage_setup() {
 
 stage_build() {
     local before
+    ! through_orw || return 0
     begin build "$(cores)"
     mkdir -p "$BUILD" 2> /dev/null || true
     if [ -w "$BUILD" ]; then
         before=$(state_of "$BUILD")
         attend TERM make --no-print-directory -j "$(cores)" BUILD="$BUILD" CFLAGS_EXTRA="$(compiler_flags)" build
         [ "$before" != "$(state_of "$BUILD")" ] || outcome="up to date"
-    elif [ -x "$BUILD/bin/orw" ]; then
+    elif [ -x "$bin/orw" ]; then
         outcome="as its owner built it" # an installation for many
     else
         die "$BUILD: cannot be written, expected the programs in it or BUILD=DIR, a folder of yours, in the environment"
@@ -203,15 +276,20 @@ compiler_flags() {
 }
 
 stage_data() {
-    local bad
     begin data 1
-    [ -f data/SHA256SUMS ] || die "data/SHA256SUMS: missing, expected the checksums that come with the source"
-    if ! bad=$(cd data && sha256sum --check --quiet SHA256SUMS 2>&1); then
-        die "data/SHA256SUMS: $(printf '%s' "$bad" | head -n 1); expected every file as listed (git checkout data restores them)"
-    fi
-    printf '%s files as listed in data/SHA256SUMS\n' "$(grep -c . data/SHA256SUMS)"
+    check_data
     outcome="verified"
     finish
+}
+
+check_data() {
+    local bad remedy='git checkout data restores them'
+    ! is_installed || remedy='install again'
+    [ -f "$root/data/SHA256SUMS" ] || die "${tree}data/SHA256SUMS: missing, expected the checksums that come with the source"
+    if ! bad=$(cd "$root/data" && sha256sum --check --quiet SHA256SUMS 2>&1); then
+        die "${tree}data/SHA256SUMS: $(printf '%s' "$bad" | head -n 1); expected every file as listed ($remedy)"
+    fi
+    printf '%s files as listed in data/SHA256SUMS\n' "$(grep -c . "$root/data/SHA256SUMS")"
 }
 
 # The programs know what is complete, what was interrupted and what was made with other settings.
@@ -228,24 +306,28 @@ stage_run() {
 
 # What one of the programs would refuse is refused before any has begun.
 check_settings() {
-    local experiment said
-    [ ${#options[@]} -gt 0 ] || return 0
+    local experiment said program call hint=' (--only NAME runs one experiment)'
+    [ ${#options[@]} -gt 0 ] || [ -n "$own" ] || return 0
+    [ -z "$own" ] || hint=''
     for experiment in $(experiments); do
-        [ -x "$BUILD/bin/$experiment" ] || continue # said later
+        call_of "$experiment"
+        [ -x "$program" ] || continue # said later
         # --runs looks at the sweeps and the methods' keys as well.
-        said=$("$BUILD/bin/$experiment" "experiments/$experiment/$profile.conf" ${options[@]+"${options[@]}"} --runs 2>&1 > /dev/null) ||
-            die "$experiment: $(sed 's/^orw: error: //' <<< "$said" | head -n 1) (--only NAME runs one experiment)"
+        said=$("${call[@]}" --runs 2>&1 > /dev/null) ||
+            die "$experiment: $(sed 's/^orw: error: //' <<< "$said" | head -n 1)$hint"
     done
 }
 
 run_experiment() {
-    local name=$1 program=$BUILD/bin/$1 conf=experiments/$1/$profile.conf before ranks abreast count runs='' status=0
-    [ -x "$program" ] || die "$program: missing, expected it built (./reproduce.sh build)"
+    local name=$1 program call before ranks abreast count runs='' status=0
+    call_of "$name"
+    [ -x "$program" ] || die "$program: missing, $rebuild"
+    need_launcher
     need_out
-    ranks=$(ranks_for "$program" "$conf")
+    ranks=$(ranks_of_call)
     abreast=${np:-$(cores)}
     if [ "$abreast" -gt 1 ] && [ -z "${MPIRUN:-}" ]; then
-        runs=$("$program" "$conf" ${options[@]+"${options[@]}"} --out "$out" --runs 2> /dev/null) || runs=''
+        runs=$("${call[@]}" --out "$out" --runs 2> /dev/null) || runs=''
     fi
     count=$(grep -c . <<< "$runs") || true
     if [ "$count" -lt "$ranks" ]; then
@@ -256,19 +338,19 @@ run_experiment() {
         printf 'run/%s: on %s cores, as many as it has runs\n' "$name" "$count"
     fi
     if [ -n "$runs" ] && [ "${SLURM_JOB_NUM_NODES:-1}" -gt 1 ]; then
-        printf 'run/%s: side by side on the first of %s nodes; jobs/submit.sh uses all of them\n' "$name" "$SLURM_JOB_NUM_NODES"
+        printf 'run/%s: side by side on the first of %s nodes; jobs/submit.sh or orw submit uses all of them\n' "$name" "$SLURM_JOB_NUM_NODES"
     fi
     begin "run/$name" "$abreast"
     before=$(state_of "$out/$name")
     make_results || status=$?
     if [ $status -eq 1 ] || [ $signals -gt 0 ]; then
         # Status 1: something that the program checks does not hold, and the report shows what; or the launcher failed.
-        if "$program" "$conf" ${options[@]+"${options[@]}"} --out "$out" --complete > /dev/null; then
+        if "${call[@]}" --out "$out" --complete > /dev/null; then
             [ $signals -gt 0 ] || echo "$name: a check failed, see the rows above and the report"
             status=0
         else
             [ $signals -eq 0 ] || exit 75
-            echo "reproduce.sh: $program failed" >&2
+            echo "$me: $program failed" >&2
         fi
     fi
     # Status 75: a signal stopped it, with a checkpoint; whoever called us may want to know.
@@ -280,7 +362,7 @@ run_experiment() {
 
 # Of run_experiment: models by all ranks, then the runs side by side, where there are enough of them; else all by all ranks.
 make_results() {
-    local command=("$program" "$conf" ${options[@]+"${options[@]}"} --out "$out")
+    local command=("${call[@]}" --out "$out")
     if [ -z "$runs" ]; then
         launch "$ranks" "${command[@]}"
         return
@@ -297,10 +379,10 @@ need_out() {
 }
 
 # --np, or all cores; but not more ranks than the configuration, or a run of its sweeps, has shards.
-ranks_for() {
-    local program=$1 conf=$2 most=${np:-$(cores)} shards
-    shards=$("$program" "$conf" ${options[@]+"${options[@]}"} --print-config 2> /dev/null | fewest_shards)
-    [ -n "$shards" ] || die "$program $conf --print-config: no answer with the number of shards, expected it to start"
+ranks_of_call() {
+    local most=${np:-$(cores)} shards
+    shards=$("${call[@]}" --print-config 2> /dev/null | fewest_shards)
+    [ -n "$shards" ] || die "${call[*]} --print-config: no answer with the number of shards, expected it to start"
     awk -v most="$most" -v shards="$shards" 'BEGIN { print most < shards ? most : shards }'
 }
 
@@ -329,6 +411,11 @@ stage_all() {
 
 stage_check() {
     stage_setup
+    if through_orw; then
+        check_data
+        attend TERM "$root/scripts/self-check.sh" "$bin"
+        return
+    fi
     begin check "$(cores)"
     attend TERM make --no-print-directory -j "$(cores)" BUILD="$BUILD" CFLAGS_EXTRA="$(compiler_flags)" check
     finish
@@ -336,56 +423,13 @@ stage_check() {
 
 stage_verify() {
     begin verify 1
-    attend TERM scripts/verify-published.sh
+    attend TERM "$root/scripts/verify-published.sh"
     finish
     stage_setup
     stage_build
     begin rerun "${np:-$(cores)}"
-    NP=${np:-$(cores)} BUILD=$BUILD attend TERM scripts/rerun-published.sh
+    NP=${np:-$(cores)} BUILD=${bin%/*} attend TERM "$root/scripts/rerun-published.sh"
     finish
-}
-
-# What runs of other settings were moved to; none of them while a program is at work there.
-clean_replaced() {
-    local folder lock name count=0
-    for folder in "$out"/*/; do
-        name=$(basename "$folder")
-        [ -d "$folder" ] && [ -d "experiments/$name" ] || continue # what others keep there is theirs
-        [ -z "$only" ] || [ "$only" = "$name" ] || continue
-        exec {lock}<> "$folder/.lock" || die "$folder: cannot be written"
-        flock -n "$lock" || [ $? -ne 1 ] || die "$folder: a program is at work there; expected it to have ended"
-        while IFS= read -r -d '' found; do
-            printf 'removed %s (%s)\n' "$found" "$(du -sh "$found" | cut -f 1)"
-            rm -rf "$found"
-            count=$((count + 1))
-        done < <(find "$folder" -type d -regex '.*\.replaced-[0-9]+' -prune -print0 | sort -z)
-        exec {lock}>&-
-    done
-    printf '%s results of other settings removed from %s\n' "$count" "$out"
-}
-
-# What analysis/figures.sh and the report have made, and nothing that others keep beside it.
-clean_figures() {
-    local name
-    for name in analysis/*/figures.sh; do
-        name=$(basename "$(dirname "$name")")
-        rm -rf "$out/figures/$name" "$out/figures/data/$name"
-    done
-    rm -f "$out/figures/stamp" "$out/report.html" "$out/claims.tsv"
-    if [ -d "$out/figures" ]; then find "$out/figures" -maxdepth 1 -type d -empty -delete; fi
-}
-
-stage_clean() {
-    if [ "$replaced" = yes ]; then
-        [ -d "$out" ] || die "$out: missing, expected the results of a run"
-        clean_replaced
-        return
-    fi
-    begin clean 1
-    make --no-print-directory BUILD="$BUILD" clean
-    clean_figures
-    finish
-    if [ -d "$out" ]; then printf 'run files stay in %s; remove that folder yourself to start from nothing\n' "$out"; fi
 }
 
 trap interrupted EXIT
@@ -393,7 +437,13 @@ trap interrupted_by_hand INT
 trap terminated TERM
 trap asked_to_stop USR1
 parse_arguments "$@"
+check_arguments
 prepare_launcher
+# Nothing will be installed, so what is missing is said before anything is written.
+if through_orw; then
+    case " ${stages[*]} " in *" all "* | *" run "*) need_launcher ;; esac
+    case " ${stages[*]} " in *" all "* | *" figures "*) need_drawing_tools ;; esac
+fi
 case " ${stages[*]} " in
     *" all "*) need_out ;;
     *" run "*)

@@ -1,15 +1,17 @@
 # shellcheck shell=bash
 # common.sh - what the three kinds of job share: the site, the launcher, SLURM's warning, going on in the next job. They run in the
-# source tree (sbatch --chdir).
+# source tree (sbatch --chdir); those of `orw submit` run where it was called, and find the suite by ORW_TREE and ORW_BIN.
 
 export LC_ALL=C # decimal points, one order of names
 
-if [ ! -f jobs/site.conf ]; then
+tree=${ORW_TREE:-}
+if [ ! -f "${tree}jobs/site.conf" ]; then
     echo "jobs/site.conf: missing in $PWD, expected sbatch --chdir=SOURCE_TREE, as jobs/submit.sh calls it" >&2
     exit 2
 fi
 unset CDPATH
-. jobs/site.sh
+. "${tree}jobs/site.sh"
+bin=${ORW_BIN:-${BUILD:-build}/bin}
 BUILD=${BUILD:-build}
 if [ -n "$ORW_MODULES" ]; then
     # shellcheck disable=SC2086
@@ -23,7 +25,7 @@ say() { printf '%s job %s: %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$job" "$*"; }
 
 # SLURM's warning before the time limit comes as USR1, a pre-emption as TERM, which the ranks may have got already. Passing on USR1
 # for both never counts as the second TERM, at which a program leaves at once.
-. scripts/attend.sh
+. "${tree}scripts/attend.sh"
 pass_on() {
     asked_to_stop
     say "$1: the ranks are asked to save what they have"
@@ -31,9 +33,10 @@ pass_on() {
 trap 'pass_on USR1' USR1
 trap 'pass_on TERM' TERM
 
-# work PROGRAM ARGUMENT...: on all ranks of the job, to the end of the job.
+# work DRIVER ARGUMENT...: on all ranks of the job, to the end of the job. The driver `orw` is `orw run`.
 work() {
     local status=0
+    if [ "$1" = orw ]; then set -- "$bin/orw" run "${@:2}"; else set -- "$bin/$1" "${@:2}"; fi
     say "start ${SLURM_RESTART_COUNT:-0}, $SLURM_NTASKS ranks: $*"
     # shellcheck disable=SC2086
     attend USR1 $ORW_LAUNCH -n "$SLURM_NTASKS" "$@" || status=$?

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# site.sh - reads jobs/site.conf, however it was saved: with line ends of Windows or of old Macs, with a byte order mark, in UTF-16. What
-# is wrong in it ends the caller with one line that names the place. Sourced in the source tree, by callers that have `set -euo pipefail`.
+# site.sh - reads $ORW_SITE or jobs/site.conf, however it was saved: with line ends of Windows or of old Macs, with a byte order mark, in UTF-16. What
+# is wrong in it ends the caller with one line that names the place. Sourced by callers that have $tree and `set -euo pipefail`.
 
 site_text() {
-    case $(od -An -tx1 -N2 jobs/site.conf) in
-        ' ff fe' | ' fe ff') iconv -f UTF-16 -t UTF-8 jobs/site.conf ;;
-        *) cat jobs/site.conf ;;
+    case $(od -An -tx1 -N2 "$site_file") in
+        ' ff fe' | ' fe ff') iconv -f UTF-16 -t UTF-8 "$site_file" ;;
+        *) cat "$site_file" ;;
     esac | sed -e '1s/^\xef\xbb\xbf//' -e 's/\r*$//' -e 's/\xc2\xa0/ /g' | tr '\r' '\n'
     echo : # a last line such as `[ -d /scratch ] && ORW_TIME=01:00:00` is no failure
 }
@@ -15,7 +15,7 @@ site_check() {
     local said status
     said=$(grep -n -m 1 -E $'^[^#]*ORW_[A-Z_]*:?=\xe2\x80[\x98-\x9f]' <<< "$site") || true
     if [ -n "$said" ]; then
-        echo "jobs/site.conf: line ${said%%:*}: typographic quotes, expected \" or '" >&2
+        echo "$site_file: line ${said%%:*}: typographic quotes, expected \" or '" >&2
         exit 2
     fi
     set +e
@@ -25,7 +25,7 @@ site_check() {
     set -e
     [ $status -ne 0 ] || return 0
     said=$(grep -m 1 . <<< "$said") || said="/dev/fd/0: a command in it fails, status $status"
-    said="jobs/site.conf: ${said#*/dev/fd/*: }"
+    said="$site_file: ${said#*/dev/fd/*: }"
     case $said in
         *ORW_*': command not found') said="$said; expected NAME=VALUE without blanks around =" ;;
     esac
@@ -33,6 +33,11 @@ site_check() {
     exit 2
 }
 
+site_file=${ORW_SITE:-${tree:-}jobs/site.conf}
+if [ ! -f "$site_file" ] || [ ! -r "$site_file" ]; then
+    echo "$site_file: cannot be read, expected the settings of the cluster (ORW_SITE names another file)" >&2
+    exit 2
+fi
 site=$(site_text)
 site_check
 # shellcheck disable=SC1090

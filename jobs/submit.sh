@@ -4,37 +4,47 @@ set -euo pipefail
 export LC_ALL=C # decimal points, one order of names
 
 unset CDPATH
-called_from=$PWD
-cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-root=$PWD
-. scripts/launch.sh
-. jobs/site.sh
-BUILD=${BUILD:-build}
+root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
+. "$root/scripts/where.sh"
+. "$root/scripts/launch.sh"
+
+me=submit.sh heading='Usage: jobs/submit.sh' alone=./reproduce.sh
+if through_orw; then
+    me='orw submit' heading='usage: orw submit' alone='orw reproduce'
+    own_site=${XDG_CONFIG_HOME:-${HOME:-}/.config}/orw/site.conf
+    [ ! -f "$own_site" ] || : "${ORW_SITE:=$own_site}"
+fi
+case ${ORW_SITE:-} in '' | /*) ;; *) ORW_SITE=$called_from/$ORW_SITE ;; esac
+. "$root/jobs/site.sh"
 
 usage() {
-    cat << 'END'
-Usage: jobs/submit.sh PROFILE [OPTION...]
+    cat << END
+$heading PROFILE | FILE.conf [OPTION...]
 
 Submits, for every experiment that has experiments/EXPERIMENT/PROFILE.conf: a job for its models (pre-training, reward models), an array
 with one task per run of its sweep (method, alpha, seed), and one job at the end for the figures and the report. Each waits for those
 before it. What is complete is not submitted, nor what is still queued or running: the same command again completes the chain.
+FILE.conf is an experiment of your own; its paths and results count from the current folder.
 
 Options
   --dry-run          print what would be submitted; nothing is submitted or written
   --only EXPERIMENT  one experiment; its figures too
   --out DIR          where results go (default results/PROFILE); job logs in DIR/jobs
   --set KEY=VALUE    override a configuration key of every experiment; may be repeated
-  --partition NAME   instead of jobs/site.conf's
-  --ranks N          ranks of one job instead of jobs/site.conf's
+  --run NAME         only this group of runs, or GROUP/NAME
+  --partition NAME   instead of site.conf's
+  --ranks N          ranks of one job instead of site.conf's
+  --version          version and commit
   --help             this text
 
-jobs/site.conf says what differs between clusters; jobs/README.md tells more.
+site.conf says what differs between clusters. It is the file that ORW_SITE names; else, for orw submit, ~/.config/orw/site.conf;
+else jobs/site.conf in the folder that \`orw home\` prints. docs/running.md there tells more.
 END
 }
 
 die() {
     local job
-    printf 'submit.sh: %s\n' "$*" >&2
+    printf '%s: %s\n' "$me" "$*" >&2
     # A chain of which a part is missing would wait, or run, for nothing.
     for job in ${submitted[@]+"${submitted[@]}"}; do scancel "$job" 2> /dev/null || true; done
     exit 2
@@ -42,7 +52,7 @@ die() {
 
 # ---------------------------------------------------------------- arguments
 
-profile='' dry=no only='' out=$root/results/ # the profile's folder in it
+profile='' dry=no only='' own='' out=$PWD/results/ # the profile's folder in it
 options=()   # for the programs
 submitted=() # ids of jobs that this call has submitted
 upstream=()  # ids that the figures wait for
@@ -56,9 +66,10 @@ parse_arguments() {
         shift
         case $argument in
             --help | -h) usage || exit 2; exit 0 ;;
+            --version) print_version "$me" || exit 2; exit 0 ;;
             --dry-run) dry=yes; continue ;;
             --*=*) value=${argument#*=}; argument=${argument%%=*} ;;
-            --only | --out | --set | --partition | --ranks)
+            --only | --out | --set | --run | --partition | --ranks)
                 [ $# -gt 0 ] || die "$argument: found no value, expected one (see --help)"
                 value=$1
                 shift ;;
@@ -71,21 +82,37 @@ parse_arguments() {
         case $argument in
             --only) only=$value ;;
             --out) out=$value ;;
-            --set) options+=(--set "$value") ;;
+            --set | --run) options+=("$argument" "$value") ;;
             --partition) ORW_PARTITION=$value ;;
             --ranks) ORW_RANKS=$value ;;
             *) die "unknown option $argument; see --help" ;;
         esac
     done
-    [[ $profile =~ ^[a-z]*$ ]] || die "found the profile '$profile', expected a name of small letters"
-    [ -n "$profile" ] || die "no profile; expected $(scripts/profiles.sh or) (see --help)"
+    case $profile in
+        *.conf) take_own "$profile" ;;
+        *[!a-z]*) die "found the profile '$profile', expected a name of small letters, or a FILE.conf" ;;
+    esac
+    [ -n "$profile" ] || die "no profile; expected $("$root/scripts/profiles.sh" or) (see --help)"
     case $out in
-        "$root/results/") out=$out$profile ;;
+        "$PWD/results/") out=$out$profile ;;
         '') die "--out: found '', expected a folder" ;;
         *[[:cntrl:]]*) die "--out: found a line break or another control character in it, expected a name without" ;;
         /*) ;;
         *) out=$called_from/$out ;;
     esac
+    refuse_installation "$out"
+    case $(realpath -m "$out") in *\\*) die "--out: found a backslash in '$out', expected none: SLURM drops it from the path of a job's log" ;; esac
+}
+
+# Its jobs run where we were called, as all those of `orw submit` do.
+take_own() {
+    take_configuration "$1"
+    [ "$out" != "$PWD/results/" ] || out=results/$profile
+    tree=$root/ bin=$(realpath -m "$bin")
+    cd "$called_from"
+    [ -x "$bin/orw" ] || die "$bin/orw: missing, $rebuild"
+    only=$("$bin/orw" run "$own" ${options[@]+"${options[@]}"} --print-config 2>&1) || die "${only#orw: error: }"
+    only=$(name_of_experiment <<< "$only")
 }
 
 # As sbatch reads it: MINUTES, MINUTES:SECONDS, HOURS:MINUTES:SECONDS, DAYS-HOURS[:MINUTES[:SECONDS]].
@@ -102,21 +129,21 @@ check() {
     for key in RANKS WARNING RESTARTS; do
         value=ORW_$key
         case ${!value} in
-            '' | *[!0-9]* | 0*) die "ORW_$key: found '${!value}', expected a whole number from 1 up (jobs/site.conf)" ;;
+            '' | *[!0-9]* | 0*) die "ORW_$key: found '${!value}', expected a whole number from 1 up ($site_file)" ;;
         esac
     done
     case ${ORW_RANKS_PER_NODE:-1} in
-        *[!0-9]* | 0*) die "ORW_RANKS_PER_NODE: found '$ORW_RANKS_PER_NODE', expected a whole number from 1 up (jobs/site.conf)" ;;
+        *[!0-9]* | 0*) die "ORW_RANKS_PER_NODE: found '$ORW_RANKS_PER_NODE', expected a whole number from 1 up ($site_file)" ;;
     esac
     seconds=$(seconds_of "$ORW_TIME") || seconds=0 # words, or nothing that sbatch takes: it will say so. 0: no limit
     [ "$seconds" -eq 0 ] || [ "$seconds" -ge $((2 * ORW_WARNING)) ] ||
-        die "ORW_TIME: found '$ORW_TIME', expected at least twice the $ORW_WARNING seconds of ORW_WARNING, when a job is told to stop (jobs/site.conf)"
+        die "ORW_TIME: found '$ORW_TIME', expected at least twice the $ORW_WARNING seconds of ORW_WARNING, when a job is told to stop ($site_file)"
     [ -n "$(experiments)" ] || die "experiments/${only:-*}/$profile.conf: none found, expected a profile that an experiment has"
     for experiment in $(experiments); do
-        [ -x "$BUILD/bin/$experiment" ] || die "$BUILD/bin/$experiment: missing, expected it built (./reproduce.sh build)"
+        [ -n "$own" ] || [ -x "$bin/$experiment" ] || die "$bin/$experiment: missing, $rebuild"
     done
     for key in sbatch squeue sinfo scancel; do
-        command -v $key > /dev/null || die "$key: not found, expected SLURM's programs (./reproduce.sh runs without SLURM)"
+        command -v $key > /dev/null || die "$key: not found, expected SLURM's programs ($alone runs without SLURM)"
     done
     if [ -n "$ORW_PARTITION" ] && [ -z "$(sinfo --noheader --partition="$ORW_PARTITION" --format=%R 2> /dev/null)" ]; then
         die "partition: found '$ORW_PARTITION', expected one of: $(sinfo --noheader --format=%R | sort -u | paste -sd ' ')"
@@ -125,7 +152,8 @@ check() {
 
 experiments() {
     local config
-    for config in experiments/${only:-*}/"$profile".conf; do
+    [ -z "$own" ] || { echo "$only"; return; }
+    for config in "$tree"experiments/${only:-*}/"$profile".conf; do
         # As in reproduce.sh: a profile that begins with "# By request" runs under --only alone.
         [ ! -f "$config" ] || { [ -z "${only:-}" ] && head -n 1 "$config" | grep -q '^# By request'; } || basename "$(dirname "$config")"
     done
@@ -136,10 +164,11 @@ experiments() {
 # ask EXPERIMENT ARGUMENT...: the program's answer, its status in $answered: 0, or 3 for what is not complete. Anything else, or an error
 # without a word, ends us: nothing is planned on a guess.
 ask() {
-    local experiment=$1
+    local experiment=$1 call=("$bin/$1" "${tree}experiments/$1/$profile.conf")
+    [ -z "$own" ] || call=("$bin/orw" run "$own")
     shift
     answered=0
-    answer=$("$BUILD/bin/$experiment" "experiments/$experiment/$profile.conf" ${options[@]+"${options[@]}"} "$@" 2> "$scratch/error" < /dev/null) ||
+    answer=$("${call[@]}" ${options[@]+"${options[@]}"} "$@" 2> "$scratch/error" < /dev/null) ||
         answered=$?
     case $answered:$* in
         0:* | 3:*--complete) ;;
@@ -183,7 +212,7 @@ queued_runs() {
 # What the jobs of an experiment are for: results, and the settings that they depend on (a sweep may grow).
 purpose_of() { # purpose_of EXPERIMENT, whose configuration is in $answer
     local id task comment
-    purpose="orw:$out/$1:$(printf '%s\n' "$answer" | awk '/^\[/ { grows = /^\[(sweep|also)\]/ } !grows' | sha256sum | cut -c 1-12)"
+    purpose="orw:$out/$1:$(printf '%s\n' "$answer" | awk '/^\[/ { grows = /^\[(sweep|also|variants|run)(\]|\.)/ } !grows' | sha256sum | cut -c 1-12)"
     while IFS='|' read -r id task comment; do
         case $comment in
             "$purpose":*) ;;
@@ -198,8 +227,8 @@ purpose_of() { # purpose_of EXPERIMENT, whose configuration is in $answer
 submit() {
     local name=orw-$profile-$1 comment=$2 after=$3 ranks=$4 array='' words=(sbatch --parsable) word
     shift 4
-    words+=("--job-name=$name" "--comment=$comment" "--chdir=$root" --requeue --open-mode=append --cpus-per-task=1)
-    words+=("--ntasks=$ranks" "--time=$ORW_TIME" "--signal=B:USR1@$ORW_WARNING" "--export=ALL,BUILD=$BUILD")
+    words+=("--job-name=$name" "--comment=$comment" "--chdir=$PWD" --requeue --open-mode=append --cpus-per-task=1)
+    words+=("--ntasks=$ranks" "--time=$ORW_TIME" "--signal=B:USR1@$ORW_WARNING" --export=ALL)
     [ -z "$after" ] || words+=("--dependency=$after" --kill-on-invalid-dep=yes)
     [ -z "$ORW_PARTITION" ] || words+=("--partition=$ORW_PARTITION")
     [ -z "$ORW_ACCOUNT" ] || words+=("--account=$ORW_ACCOUNT")
@@ -209,7 +238,8 @@ submit() {
     for word in "$@"; do
         case $word in --array=*) array=${word#--array=} ;; esac
     done
-    words+=("--output=$out/jobs/%x-$([ -z "$array" ] && echo %j || echo %A_%a).out")
+    # In the name of a log, % begins a pattern of SLURM's.
+    words+=("--output=${out//\%/%%}/jobs/%x-$([ -z "$array" ] && echo %j || echo %A_%a).out")
     while [ "$1" != -- ]; do words+=("$1"); shift; done
     shift
     words+=("$@")
@@ -239,7 +269,8 @@ ranks_of() { # of the experiment whose configuration is in $answer
 }
 
 submit_experiment() {
-    local experiment=$1 config=experiments/$1/$profile.conf answer answered purpose ranks models runs
+    local experiment=$1 driver=$1 config=${tree}experiments/$1/$profile.conf answer answered purpose ranks models runs
+    [ -z "$own" ] || driver=orw config=$own
     ask "$experiment" --print-config
     [ -n "$answer" ] || die "$experiment: no answer to --print-config, expected its configuration"
     ranks_of
@@ -255,7 +286,7 @@ submit_experiment() {
         show "$models" "orw-$profile-$experiment-models" "queued before"
     elif ! complete "$experiment" --stage rewards; then
         submit "$experiment-models" "$purpose:models" "" "$ranks" -- \
-            jobs/models.sbatch "$experiment" "$config" "$out" ${options[@]+"${options[@]}"}
+            "${tree}jobs/models.sbatch" "$driver" "$config" "$out" ${options[@]+"${options[@]}"}
         models=$job
     fi
     submit_runs "$experiment" "$config" "$models" "$runs"
@@ -269,7 +300,7 @@ submit_whole() {
     if [ -n "$known" ]; then
         show "$known" "orw-$profile-$1" "queued before"
     elif ! complete "$1"; then
-        submit "$1" "$purpose:whole" "" "$ranks" -- jobs/runs.sbatch "$1" "$2" "$out" - ${options[@]+"${options[@]}"}
+        submit "$1" "$purpose:whole" "" "$ranks" -- "${tree}jobs/runs.sbatch" "$driver" "$2" "$out" - ${options[@]+"${options[@]}"}
         known=$job
     fi
     [ -z "$known" ] || upstream+=("$known")
@@ -303,7 +334,7 @@ submit_runs() { # submit_runs EXPERIMENT CONFIG MODELS RUNS
     fi
     submit "$experiment-runs" "$purpose:runs:$plan" "$(after ${models:+"$models"})" "$ranks" \
         "--array=1-$count${ORW_AT_ONCE:+%$ORW_AT_ONCE}" -- \
-        jobs/runs.sbatch "$experiment" "$config" "$out" "$plan" ${options[@]+"${options[@]}"}
+        "${tree}jobs/runs.sbatch" "$driver" "$config" "$out" "$plan" ${options[@]+"${options[@]}"}
     upstream+=("$job")
 }
 
@@ -325,7 +356,23 @@ submit_figures() {
     fi
     [ -z "$known" ] || earlier+=("$known")
     [ ${#earlier[@]} -eq 0 ] || waits=${waits:+$waits,}afterany:$(printf '%s\n' "${earlier[@]}" | sort -u -V | paste -sd :)
-    submit figures "orw:$out:figures" "$waits" 1 -- jobs/figures.sbatch "$profile" "$out"
+    submit figures "orw:$out:figures" "$waits" 1 -- "${tree}jobs/figures.sbatch" "${own:-$profile}" "$out"
+}
+
+# Jobs inherit these. With --export=ALL,NAME=VALUE SLURM would start a login shell on the node, and hold the job where that fails.
+tell_jobs() {
+    local name names=(BUILD)
+    if through_orw; then
+        ORW_TREE=$tree ORW_BIN=$bin names=(ORW_TREE ORW_BIN)
+    else
+        unset ORW_TREE
+        case $BUILD in /*) ;; *) BUILD=$root/$BUILD ;; esac
+    fi
+    [ -z "${ORW_SITE:-}" ] || names+=(ORW_SITE)
+    for name in "${names[@]}"; do
+        export "${name?}"
+        [ $dry = no ] || printf 'export %s=%q\n' "$name" "${!name}"
+    done
 }
 
 parse_arguments "$@"
@@ -339,7 +386,7 @@ if [ $dry = no ]; then
     flock --nonblock 9 || [ $? -ne 1 ] || die "$out: another submit.sh is at work there" # else: a file system without locks
 fi
 out=$(realpath -m "$out")
-case $BUILD in /*) ;; *) BUILD=$root/$BUILD ;; esac
+tell_jobs
 read_queue
 for experiment in $(experiments); do
     submit_experiment "$experiment"

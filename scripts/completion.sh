@@ -8,6 +8,14 @@ bin=$1
 shift
 options() { grep -o -e '--[a-z][a-z-]*' | sort -u | paste -sd ' ' -; }
 commands=$("$bin/orw" --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' | paste -sd ' ' -)
+profiles=$("$(dirname "$0")/profiles.sh" | paste -sd ' ' -)
+operands() {
+    case $1 in
+        reproduce) "$bin/orw" reproduce --help | sed -n 's/^  \([a-z][a-z]*\) .*/\1/p' | tr '\n' ' ' ;;
+        submit) printf '%s ' "$profiles" ;;
+        fetch) printf 'cifar10 '; find "$(dirname "$0")/../data/models" -maxdepth 1 -name '*.files' | sort | sed 's,.*/,,; s/\.files$//' | tr '\n' ' ' ;;
+    esac
+}
 
 echo '# bash completion of orw and its drivers, written by scripts/completion.sh'
 # _orw_words KEYS WORDS: after --set a key, else one of the words or a file.
@@ -24,8 +32,10 @@ _orw_words() {
 _orw() {
     local words
 END
-printf '    if [ "$COMP_CWORD" -eq 1 ]; then words="%s --help --version"\n    else case ${COMP_WORDS[1]} in\n' "$commands"
-for command in $commands; do printf '        %s) words="%s" ;;\n' "$command" "$("$bin/orw" "$command" --help | options)"; done
+printf '    if [ "$COMP_CWORD" -eq 1 ]; then words="%s --help --version"\n' "$commands"
+printf '    elif [ "${COMP_WORDS[COMP_CWORD-1]}" = --profile ]; then words="%s"\n' "$profiles"
+printf '    elif [ "${COMP_WORDS[COMP_CWORD-1]}" = --only ]; then words="%s"\n    else case ${COMP_WORDS[1]} in\n' "$*"
+for command in $commands; do printf '        %s) words="%s" ;;\n' "$command" "$(operands "$command")$("$bin/orw" "$command" --help | options)"; done
 printf '        *) words=--help ;;\n    esac; fi\n    _orw_words "" "$words"\n}\ncomplete -o filenames -F _orw orw\n'
 for driver in "$@"; do
     keys=$("$bin/$driver" --markdown | sed -n 's/^| `\([^`]*\)`.*/\1=/p' | paste -sd ' ' -)

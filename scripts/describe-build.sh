@@ -2,12 +2,13 @@
 # describe-build.sh FLAGS - in the root of the source tree: the header from which a program knows what it was built from. The digest of
 # a program's sources covers paths and contents of what can change its results: the library and its headers, how it is built, and, of
 # an experiment, its own folder. Tests, documents, configurations and the `orw` tools do not count.
+# describe-build.sh --version - version and commit alone.
 set -euo pipefail
 export LC_ALL=C
 
 # digest: of the files that are named on stdin, a line each.
 digest() { sort | xargs -d '\n' sha256sum | sha256sum | cut -c 1-16; }
-sources() { find "$@" -type f \( -name '*.[ch]' -o -name '*.cc' \) ! -path 'src/cli/*'; }
+sources() { find "$@" -type f \( \( -name '*.[ch]' -o -name '*.cc' \) -o -name '*.cc' \) ! -path 'src/cli/*'; }
 text() { printf '%s' "$1" | sed 's/[\\"]/\\&/g'; }
 
 # The commit that a tarball was made of: git archive writes it here (.gitattributes, export-subst).
@@ -43,7 +44,15 @@ commit() {
     printf '%s' "$found"
 }
 
+version=unknown
+[ ! -f CITATION.cff ] || version=$(sed -n 's/^version: *//p' CITATION.cff)
+if [ "${1:-}" = --version ]; then
+    printf '%s (%s)\n' "$version" "$(commit)"
+    exit
+fi
+
 library=$({ sources include src; echo Makefile; } | digest)
+printf '#define ORW_VERSION "%s"\n' "$(text "$version")"
 printf '#define ORW_COMMIT "%s"\n' "$(text "$(commit)")"
 printf '#define ORW_FLAGS "%s"\n' "$(text "${1:-}")"
 printf '#define ORW_SOURCE "%s"\n' "$(text "$PWD")"

@@ -1,25 +1,35 @@
 #!/bin/sh
 # install.sh DESTDIR PREFIX DRIVER... - installs what stands in $BUILD, and makes nothing: the second half of `make install`, which says what
-# everything was built with (CC, CFLAGS, LIBS, VERSION, SHARED). Only what the source comes with goes along, no downloaded data.
+# everything was built with (CC, CFLAGS, LIBS, VERSION, SHARED, SONAME). Only what the source comes with goes along, no downloaded data.
 set -eu
 export LC_ALL=C
 unset CDPATH
 [ $# -ge 2 ] || { echo "install.sh: found $# arguments, expected DESTDIR PREFIX DRIVER..." >&2; exit 2; }
 case $2 in /*) ;; *) echo "install.sh: PREFIX: found '$2', expected a path that begins with /" >&2; exit 2 ;; esac
 root=$1$2
+export ORW_HOME="${2%/}/share/orw" # as the pages name it
 shift 2
 [ -x "$BUILD/bin/orw" ] || { echo "install.sh: $BUILD/bin/orw: not found, expected what \`make build\` makes" >&2; exit 2; }
 umask 022
 share=$root/share
 orw=$BUILD/bin/orw
 
-mkdir -p "$root/bin" "$root/lib/pkgconfig" "$root/include/orw" "$share/man/man1" "$share/bash-completion/completions" "$share/orw/data"
+folders='bin lib lib/pkgconfig include/orw share/man/man1 share/bash-completion/completions share/orw'
+for folder in $folders; do
+    folder=$root/$folder
+    while [ ! -e "$folder" ]; do folder=$(dirname "$folder"); done
+    if [ ! -d "$folder" ] || [ ! -w "$folder" ]; then
+        echo "install.sh: $folder: cannot be written, expected a PREFIX of yours (PREFIX=\$HOME/.local), or sudo make install-built" >&2
+        exit 2
+    fi
+done
+for folder in $folders; do mkdir -p "$root/$folder"; done
 install -m 755 "$orw" "$root/bin"
 for driver in "$@"; do install -m 755 "$BUILD/bin/$driver" "$root/bin"; done
 install -m 644 "$BUILD/liborw.a" "$root/lib"
 if [ "${SHARED:-no}" = yes ]; then
-    install -m 755 "$BUILD/shared/liborw.so.0" "$root/lib"
-    ln -sf liborw.so.0 "$root/lib/liborw.so"
+    install -m 755 "$BUILD/shared/$SONAME" "$root/lib"
+    ln -sf "$SONAME" "$root/lib/liborw.so"
 fi
 install -m 644 include/orw/*.h "$root/include/orw"
 
@@ -28,14 +38,23 @@ mpi() { "$CC" -show | tr -s ' ' '\n' | sed 1d | grep -E -e "$1" | tr '\n' ' '; }
 sed -e "s|@VERSION@|$VERSION|; s|@CFLAGS@|$CFLAGS $(mpi '^-[ID]')|; s|@LIBS@|$LIBS $(mpi '^-L|^-l|^-Wl,')|" scripts/orw.pc.in \
     > "$root/lib/pkgconfig/orw.pc"
 
-cp -R analysis examples "$share/orw"
-for part in README.md SHA256SUMS fetch mnist models sprites; do cp -R "data/$part" "$share/orw/data"; done
+# What serves only to build, test or publish stays behind.
+shared_files() {
+    find analysis docs examples jobs results/published data/mnist data/sprites -type f ! -name '*.pyc' ! -path jobs/site.conf
+    find data data/models -maxdepth 1 -type f \( -path 'data/models/*' -o -name 'fetch*' -o -name README.md -o -name SHA256SUMS \)
+    find experiments -type f ! -name '*.[ch]' ! -name '*.pyc'
+    find scripts -type f | grep -v -E \
+        '^scripts/(__|bochs|chaos|completion|describe-build|emulate|faults|hdf5|install|lint|man\.|oracles|orw\.pc|peer|publish-|rooms|torment|update-)'
+    printf '%s\n' ./*.md CITATION.cff LICENSE reproduce.sh | grep -v CONTRIBUTING
+    [ -e "$share/orw/jobs/site.conf" ] || echo jobs/site.conf # a site's edits outlive an update
+}
+files=$(shared_files)
+rm -rf "$share/orw/results/published" # `verify` accepts nothing there that an earlier version left
+printf '%s\n' "$files" | xargs -d '\n' cp --parents --remove-destination -t "$share/orw"
+cp tests/install/toy.c "$share/orw/examples"
 chmod -R u=rwX,go=rX "$share/orw" # whatever the umask that the source was fetched under
-install -m 644 CITATION.cff LICENSE README.md "$share/orw"
-for profile in experiments/*/*.conf; do
-    mkdir -p "$share/orw/${profile%/*}"
-    install -m 644 "$profile" "$share/orw/$profile"
-done
+# Files with a checksum stay as they are.
+printf '%s\n' "$files" | grep '\.md$' | grep -v -e '^results/' -e '^data/sprites/' | xargs -d '\n' scripts/install-pages.pl "$share/orw" "$ORW_HOME"
 
 # Pages and completion are what the programs say of themselves.
 man() { page=$1; shift; scripts/man.sh "$VERSION" "$@" > "$share/man/man1/$page.1"; }

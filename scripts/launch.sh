@@ -20,6 +20,13 @@ mpirun_options() {
     if mpirun --version 2>&1 | grep -q 'Open MPI'; then echo '--bind-to none --oversubscribe'; fi
 }
 
+need_launcher() {
+    local launcher
+    read -r launcher _ <<< "${MPIRUN:-mpirun}"
+    command -v "$launcher" > /dev/null ||
+        die "$launcher: not found, expected MPI's launcher: install or load it, or name another, as in MPIRUN='srun --mpi=pmix'"
+}
+
 launch() { # launch RANKS PROGRAM ARGUMENT...
     local ranks=$1
     shift
@@ -50,5 +57,5 @@ through() {
 
 # Without Open MPI's paragraphs on a program that ended with a status of its own: the program has said why. Those on a rank that died stay.
 without_mpirun() {
-    sed -u '/^-\{70,\}$/{N;/\n\(Primary job  *terminated normally\|mpirun detected that one or more processes exited with non-zero\)/!b;:skip;N;/\n-\{70,\}$/!b skip;d}'
+    sed -u '/^-\{70,\}$/{N;/\n\(Primary job  *terminated normally\|\(mpirun\|prterun\) detected that one or more processes exited with non-zero\)/!b;:skip;N;/\n-\{70,\}$/!b skip;d}'
 }

@@ -2,22 +2,31 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # shares its variables with reproduce.sh
 
 # Everything that the figures depend on; those that are still as drawn from it are kept.
-figures_inputs() {
+figures_inputs() (
+    cd "$root" || exit
     {
         find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \) -print
         find analysis -type f
+        [ -z "$own" ] || find -L "${own%/*}/" -maxdepth 1 -type f \( -name figures.sh -o -name '*.gp' -o -name README.md \)
         find results/published -name claims.tsv 2> /dev/null || true
-    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$BUILD/bin/orw"; printf '%s\n' "$profile"; } | sha256sum | cut -d ' ' -f 1
+    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$bin/orw"; printf '%s\n' "$profile"; } | sha256sum | cut -d ' ' -f 1
+)
+
+need_drawing_tools() {
+    local tool
+    for tool in gnuplot perl; do
+        command -v $tool > /dev/null || die "$tool: not found, expected it for the figures: install or load it ($again run works without)"
+    done
 }
 
 drawn=' ' # the experiments whose figures this process has drawn as they ended
 
 # stage_figures [EXPERIMENT]: all that are there, or those of one that has ended, and the report.
 stage_figures() {
-    [ -x "$BUILD/bin/orw" ] || die "$BUILD/bin/orw: missing, expected it built (./reproduce.sh build)"
+    [ -x "$bin/orw" ] || die "$bin/orw: missing, $rebuild"
     [ -n "$(find -L "$out" -path "$out/figures" -prune -o \( -name '*.h5' -o -path '*/runs/*/provenance.tsv' \) -print -quit 2> /dev/null)" ] ||
-        die "$out: no results there, expected those of a run (./reproduce.sh run --profile $profile)"
-    command -v gnuplot > /dev/null || die "gnuplot: not found, expected it for the figures (docs/requirements.md)"
+        die "$out: no results there, expected those of a run ($again run --profile $profile)"
+    need_drawing_tools
     need_out
     begin figures 1
     exec 4> "$out/.figures.lock"
@@ -51,7 +60,7 @@ are_drawn() {
 are_drawn_now() {
     local name
     [ "$drawn" != ' ' ] || return 1
-    for name in analysis/*/figures.sh; do
+    for name in "$root"/analysis/*/figures.sh; do
         name=$(basename "$(dirname "$name")")
         case "$drawn" in *" $name "*) ;; *) [ ! -d "$out/$name" ] || return 1 ;; esac
     done
@@ -60,15 +69,15 @@ are_drawn_now() {
 draw() { # draw [EXPERIMENT/]
     local hidden='^$' # lines that are not shown
     [ "$quiet" = no ] || hidden='^figures: drawn'
-    ORW=$BUILD/bin/orw analysis/figures.sh "$out" "$profile" "$@" | { grep -v "$hidden" || true; }
+    ORW=$bin/orw "$root/analysis/figures.sh" "$out" "$profile" "$@" | { grep -v "$hidden" || true; }
     if [ $# -gt 0 ]; then report; else stamp; fi
 }
 
-report() { analysis/report.pl --out "$out" --profile "$profile"; }
+report() { "$root/analysis/report.pl" --out "$out" --profile "$profile"; }
 
 stamp() {
     report
-    cd "$out"
+    cd "$out" || exit
     {
         printf '%s\n' "$inputs"
         find figures report.html claims.tsv -type f ! -path 'figures/stamp*' | sort | xargs -d '\n' sha256sum

@@ -18,8 +18,8 @@ human() {
 
 # How many of its profile's runs an experiment makes with the options given, as a factor; 1 where there are none or nobody can tell.
 share_of_runs() {
-    local program=$BUILD/bin/$1 conf=experiments/$1/$profile.conf all asked
-    [ ${#options[@]} -gt 0 ] && [ -x "$program" ] || { echo 1; return; }
+    local program=$bin/$1 conf=${tree}experiments/$1/$profile.conf all asked
+    if [ ${#options[@]} -eq 0 ] || [ ! -x "$program" ]; then echo 1; return; fi
     all=$( ("$program" "$conf" --runs 2> /dev/null || true) | grep -c . || true)
     asked=$( ("$program" "$conf" "${options[@]}" --runs 2> /dev/null || true) | grep -c . || true)
     awk -v all="$all" -v asked="$asked" 'BEGIN { print (all && asked ? asked / all : 1) }'
@@ -35,7 +35,7 @@ expected() {
             print share * ($4 > 0 ? $3 * $4 / np : $3)
             exit
         }
-        END { if (!found) print "unknown" }' scripts/expected-times.tsv
+        END { if (!found) print "unknown" }' "$root/scripts/expected-times.tsv"
 }
 
 # What everything that was asked for takes from nothing.
@@ -44,16 +44,18 @@ say_total() {
     for stage in "${stages[@]}"; do
         # shellcheck disable=SC2207 # names of experiments are words
         case $stage in
-            all) names+=(setup build data $(experiments | sed 's,^,run/,') figures) ;;
+            all)
+                through_orw || names+=(setup build)
+                names+=(data $(experiments | sed 's,^,run/,') figures) ;;
             run) names+=($(experiments | sed 's,^,run/,')) ;;
         esac
     done
-    [ ${#names[@]} -gt 0 ] || return 0
+    [ ${#names[@]} -gt 0 ] && [ -z "$own" ] || return 0
     [ "${np:-$(cores)}" -le 16 ] || about='at least' # a sweep has no more runs than it has
     total=$(for stage in "${names[@]}"; do expected "$stage" "${np:-$(cores)}"; done |
         awk '$1 != "unknown" { sum += $1 } END { printf "%.0f", sum }')
     [ "$total" -eq 0 ] || printf 'profile %s on %s ranks: %s %s in all (scripts/expected-times.tsv), less for what is already there\n' \
-        "$profile" "${np:-$(cores)}" $about "$(human "$total")"
+        "$profile" "${np:-$(cores)}" "$about" "$(human "$total")"
 }
 
 begin() { # begin STAGE RANKS

@@ -1,5 +1,6 @@
 /* provenance.c - what was built, from what, and what it runs on. */
 #include "orw/base.h"
+#include "orw/version.h"
 #include "orw_build.h"
 
 #include <gsl/gsl_version.h>
@@ -48,13 +49,22 @@ const char *orw_source_directory(void) {
     return where == BESIDE ? beside : ORW_SOURCE;
 }
 
+/* Where `orw fetch` of an installation puts its downloads. A source tree keeps them in its own data/. */
+static bool place_of_user(const char *name, char *path, size_t capacity) {
+    const char *shared = getenv("XDG_DATA_HOME"), *home = getenv("HOME");
+    char installation[4096];
+    if (!find_beside(2, "/share/orw", "/data", installation, sizeof installation)) return false;
+    if (shared && *shared) return snprintf(path, capacity, "%s/orw/%s", shared, name) > 0;
+    return home && *home && snprintf(path, capacity, "%s/.local/share/orw/%s", home, name) > 0;
+}
+
 bool orw_data_place(int i, const char *name, char *path, size_t capacity) {
     const char *data = getenv("ORW_DATA");
     if (!data || !*data) i++;
     if (i == 0) snprintf(path, capacity, "%s/%s", data, name);
     if (i == 1) snprintf(path, capacity, "%s/data/%s", orw_source_directory(), name);
     if (i == 2) snprintf(path, capacity, "data/%s", name);
-    return i <= 2;
+    return i <= 2 || (i == 3 && place_of_user(name, path, capacity));
 }
 
 void orw_data_places(const char *name, char *text, size_t capacity) {
@@ -62,6 +72,10 @@ void orw_data_places(const char *name, char *text, size_t capacity) {
     size_t used = 0;
     for (int i = 0; orw_data_place(i, name, path, sizeof path) && used < capacity; i++)
         used += (size_t)snprintf(text + used, capacity - used, "%s%s", i ? ", " : "", path);
+}
+
+const char *orw_version(void) {
+    return ORW_VERSION " (" ORW_COMMIT ")";
 }
 
 const char *orw_sources(const char *program) {

@@ -18,6 +18,7 @@ int orw_cli_reward(int argc, char **argv);
 int orw_cli_round(int argc, char **argv);
 int orw_cli_sample(int argc, char **argv);
 int orw_cli_score(int argc, char **argv);
+int orw_cli_script(int argc, char **argv); /* any command of scripts/commands.sh */
 int orw_cli_watch(int argc, char **argv);
 
 /* Metadata of an imported safetensors file are kept in the model file's provenance under their names behind this. */
@@ -69,7 +70,7 @@ orw_status orw_cli_output(const char *output, const char *const *inputs, char pl
 orw_status orw_cli_spare(const char *output, const char *place);
 /* A failure's text with `path` before it, where it does not name it. */
 orw_status orw_cli_named(orw_status status, const char *path);
-/* orw --version: the commit, then build, libraries and machine, a line each. */
+/* orw --version: version and commit, then build, libraries and machine, a line each. */
 orw_status orw_cli_version(void);
 /* Prints a failure's line and returns the exit status. */
 int orw_cli_status(orw_status status);

@@ -11,6 +11,12 @@ typedef struct command {
 } command;
 
 static const command commands[] = {
+    {"reproduce", orw_cli_script, "run the experiments of a profile, draw the figures, write the report"},
+    {"submit", orw_cli_script, "the same as a chain of SLURM jobs"},
+    {"figures", orw_cli_script, "draw the figures of a folder of results"},
+    {"report", orw_cli_script, "write report.html, with the figures, for a folder of results"},
+    {"fetch", orw_cli_script, "download CIFAR-10 or a pretrained model"},
+    {"home", orw_cli_script, "print the folder of the manual, the profiles and the examples"},
     {"info", orw_cli_info, "what a file is and holds; without a file: the build, the machine, the data"},
     {"export", orw_cli_export, "tables of run files as text: one table, bands over runs, last rows, provenance"},
     {"export-weights", orw_cli_export_weights, "a model file as safetensors, under PyTorch's names"},
@@ -45,8 +51,16 @@ static int unknown(const char *word) {
                                     orw_cli_nearest(word, names, COMMANDS)));
 }
 
+static const command *find_command(const char *name) {
+    for (int i = 0; i < COMMANDS; i++)
+        if (strcmp(name, commands[i].name) == 0) return &commands[i];
+    return NULL;
+}
+
 static int run(int argc, char **argv) {
-    orw_status status = orw_cpu_prepare(argc, argv);
+    const command *chosen = argc < 2 ? NULL : find_command(argv[1]);
+    /* A script must not inherit this CPU's choice of BLAS kernels: its jobs may run on other machines. */
+    orw_status status = chosen && chosen->run == orw_cli_script ? ORW_OK : orw_cpu_prepare(argc, argv);
     if (status != ORW_OK) return orw_cli_status(status);
     if (argc < 2)
         return orw_cli_status(
@@ -55,10 +69,8 @@ static int run(int argc, char **argv) {
         print_help();
         return 0;
     }
-    if (strcmp(argv[1], "--version") == 0) return orw_cli_status(orw_cli_version());
-    for (int i = 0; i < COMMANDS; i++)
-        if (strcmp(argv[1], commands[i].name) == 0) return commands[i].run(argc - 1, argv + 1);
-    return unknown(argv[1]);
+    if (strcmp(argv[chosen && argc > 2 ? 2 : 1], "--version") == 0) return orw_cli_status(orw_cli_version());
+    return chosen ? chosen->run(argc - 1, argv + 1) : unknown(argv[1]);
 }
 
 int main(int argc, char **argv) {

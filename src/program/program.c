@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "orw/version.h"
 #include "program_share.h"
 
 static const double patience = 2; /* seconds that a lock is waited for */
@@ -105,6 +106,7 @@ static void print_help(const orw_program *program, const char *title) {
         "  --verbose, -v     a line of progress every five seconds, where it is no terminal that shows it\n"
         "  --print-config    print the whole configuration and stop\n"
         "  --markdown        print the table of keys and stop\n"
+        "  --version         print version and commit and stop\n"
         "  --help            this text\n\n"
         "What is complete in DIR is kept, what was interrupted goes on from its last checkpoint, on any number of "
         "ranks.\n"
@@ -295,6 +297,10 @@ int orw_program_main(int argc, char **argv, const char *name, const char *title,
                      const char *const *stages, orw_program_body body) {
     orw_program program = {.name = name, .stages = stages, .lock = -1};
     bool go_on = false;
+    if (argc > 1 && strcmp(argv[1], "--version") == 0) {
+        if (orw_comm_is_first()) printf("%s %s\n", name, orw_version());
+        return orw_output_close(0);
+    }
     orw_status status = orw_cpu_prepare(argc, argv);
     if (status != ORW_OK) {
         fprintf(stderr, "orw: error: %s\n", orw_error_text());

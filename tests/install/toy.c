@@ -75,6 +75,6 @@ int main(int argc, char **argv) {
     orw_comm *comm = NULL;
     orw_status status = orw_cpu_prepare(argc, argv);
     if (status == ORW_OK) status = orw_comm_begin(&argc, &argv, &comm);
-    if (status == ORW_OK) status = run(comm, argc > 1 ? argv[1] : "toy");
+    if (status == ORW_OK) status = run(comm, argc > 1 ? argv[1] : "toy-results");
     return orw_comm_end(&comm, status);
 }
