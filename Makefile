@@ -174,14 +174,19 @@ install-built:
 	@CC='$(CC)' CFLAGS='$(filter-out -Iinclude -I$(BUILD)/include -D_GNU_SOURCE,$(CPPFLAGS))' LIBS='$(LDLIBS)' VERSION='$(VERSION)' \
 	  BUILD='$(BUILD)' SHARED='$(SHARED)' SONAME='$(SONAME)' scripts/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
 # The library's objects once more, position-independent, in a folder of their own: programs are linked statically and stay as fast as they are.
+ifeq ($(filter -fPIC,$(CFLAGS)),)
 shared:
 	@$(MAKE) --no-print-directory BUILD=$(BUILD)/shared CFLAGS_EXTRA='$(CFLAGS_EXTRA) -fPIC' $(BUILD)/shared/$(SONAME)
+else # they are so already, as packagers compile them
+shared: $(BUILD)/$(SONAME)
+	@mkdir -p $(BUILD)/shared && cp $< $(BUILD)/shared
+endif
 $(BUILD)/$(SONAME): $(LIBRARY)
 	$(CC) -shared $(LDFLAGS) -Wl,-soname,$(@F) -Wl,-z,defs -o $@ -Wl,--whole-archive $< -Wl,--no-whole-archive $(LDLIBS)
 # What git knows, as it was committed last; it builds without git.
 dist:
 	@mkdir -p $(BUILD)
-	@name=$(BUILD)/orw-$(VERSION).tar.gz; git archive --format=tar.gz -9 --prefix=orw-$(VERSION)/ --output=$$name.partial.tar.gz HEAD && \
+	@name=$(BUILD)/orw-$(VERSION).tar.gz; git archive --format=tar.gz --prefix=orw-$(VERSION)/ --output=$$name.partial.tar.gz HEAD && \
 	  mv $$name.partial.tar.gz $$name && echo $$name
 
 FORMATTED = $(shell git ls-files '*.c' '*.cc' '*.h' 2>/dev/null)

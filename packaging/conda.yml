@@ -1,8 +1,9 @@
-# What orw needs, without root: packaging/README.md says how, and the two small libraries that conda-forge lacks.
+# What orw needs, without root: docs/running.md says how, and the two small libraries that conda-forge lacks.
 name: orw
 channels: [conda-forge]
 dependencies:
   - c-compiler
+  - cxx-compiler
   - binutils
   - make
   - pkg-config
@@ -15,8 +16,10 @@ dependencies:
   - jansson
   - xxhash
   - libutf8proc
+  - libsentencepiece
   - openssl
   - zlib
   - gnuplot
   - font-ttf-dejavu
   - perl
+  - curl

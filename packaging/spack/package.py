@@ -2,6 +2,7 @@
 import os
 
 from spack.package import *
+from spack_repo.builtin.build_systems.makefile import MakefilePackage
 
 
 class Orw(MakefilePackage):
@@ -16,9 +17,11 @@ class Orw(MakefilePackage):
     variant("shared", default=True, description="liborw.so as well")
 
     depends_on("c", type="build")
+    depends_on("cxx", type="build")
     depends_on("pkgconfig", type="build")
     depends_on("perl", type=("build", "run"))
-    depends_on("gnuplot", type="run")
+    depends_on("gnuplot+cairo", type="run")
+    depends_on("curl", type="run")
     depends_on("mpi")
     depends_on("hdf5+mpi")
     depends_on("openblas")
@@ -29,6 +32,7 @@ class Orw(MakefilePackage):
     depends_on("libinih")
     depends_on("jansson")
     depends_on("utf8proc")
+    depends_on("sentencepiece")
     depends_on("xxhash")
     depends_on("openssl")
     depends_on("zlib-api")

@@ -1,0 +1,63 @@
+# make dist && rattler-build build --recipe packaging/conda --output-dir ../conda
+# With ORW_GIT=ADDRESS the source is that repository instead of the tarball.
+# conda-forge has neither inih nor Random123: they are taken from the prefix ORW_EXTRAS (default /usr) and compiled in.
+context:
+  version: 0.2.0
+  repository: ${{ env.get("ORW_GIT", default="") }}
+
+package:
+  name: orw
+  version: ${{ version }}
+
+source:
+  - if: repository
+    then:
+      git: ${{ repository }}
+    else:
+      path: ../../build/orw-${{ version }}.tar.gz
+
+build:
+  number: 0
+  script:
+    file: build.sh
+    env:
+      ORW_EXTRAS: ${{ env.get("ORW_EXTRAS", default="/usr") }}
+
+requirements:
+  build:
+    - ${{ compiler("c") }}
+    - ${{ compiler("cxx") }}
+    - ${{ stdlib("c") }}
+    - make
+    - perl
+    - pkg-config
+  host:
+    - openmpi 5.*
+    - hdf5 * mpi_openmpi*
+    - openblas
+    - gsl
+    - libpng
+    - libjpeg-turbo
+    - jansson
+    - xxhash
+    - libutf8proc
+    - libsentencepiece
+    - openssl
+    - zlib
+  # The other libraries of host add themselves.
+  run:
+    - openblas
+    - ${{ pin_compatible("libsentencepiece", upper_bound="x.x.x") }}
+    - gnuplot
+    - font-ttf-dejavu
+    - perl
+    - curl
+
+tests:
+  - script:
+      - orw reproduce check
+
+about:
+  summary: Online reward-weighted fine-tuning of flow matching, an MPI program in C
+  license: MIT AND BSD-3-Clause AND Apache-2.0 AND CC-BY-4.0 AND CC-BY-SA-3.0
+  license_file: [LICENSE, data/README.md]
