@@ -59,13 +59,15 @@ typedef struct orw_input {
 
 /* Builds a network from its description: key "kind" is unet | mmdit | scene_net | vae_decoder | prompt_table | mlp |
  * classifier | detector | dual_encoder | preference; the other keys are those of safetensors metadata for U-Net and
- * MM-DiT (see docs/networks.md). Unknown or contradictory values: ORW_ERR_INPUT. Not collective. */
+ * MM-DiT (see docs/models.md). Unknown or contradictory values: ORW_ERR_INPUT. Not collective. */
 orw_status orw_network_create(const orw_dictionary *description, orw_network **network);
 /* The same with the matrices among its frozen numbers, nearly all there are in a transformer, stored as `type`; and
  * without memory for what is frozen, which orw_network_hold gives it before anything else: orw_network_held bytes from
  * a multiple of 64 on, borrowed, maybe by several processes. What is bfloat16 stays the same to the bit; other numbers
  * are rounded when they are written. */
 orw_status orw_network_create_stored(const orw_dictionary *description, orw_type type, orw_network **network);
+/* May a description of this one's kind have `key`? True where it names no known kind. */
+bool orw_network_knows(const orw_dictionary *description, const char *key);
 size_t orw_network_held(const orw_network *network);
 void orw_network_hold(orw_network *network, void *memory);
 orw_status orw_network_hold_alone(orw_network *network); /* in memory of its own */

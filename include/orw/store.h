@@ -205,19 +205,23 @@ orw_status orw_safetensors_open(const char *path, orw_safetensors **file);
 void orw_safetensors_close(orw_safetensors **file);
 const orw_dictionary *orw_safetensors_metadata(const orw_safetensors *file);
 int orw_safetensors_count(const orw_safetensors *file);
-/* Of dtype F32, F16 or BF16, the numbers as float32; shape has room for 8. Data is borrowed. */
+/* Of dtype F32, F16, BF16 or F64, or of a single integer, the numbers as float32; other types are refused here, not on
+ * opening. shape has room for 8. Data is borrowed. */
 orw_status orw_safetensors_get(const orw_safetensors *file, const char *name, int *rank, int64_t *shape,
                                const float **data);
 bool orw_safetensors_has(const orw_safetensors *file, const char *name);
 /* The shape alone. */
 orw_status orw_safetensors_shape(const orw_safetensors *file, const char *name, int *rank, int64_t *shape);
 const char *orw_safetensors_name(const orw_safetensors *file, int i);
-const char *orw_safetensors_type(const orw_safetensors *file, int i); /* "f32", "f16" or "bf16" */
+const char *orw_safetensors_type(const orw_safetensors *file, int i); /* "f32", "f16", "bf16", "f64", else its dtype */
 /* The files that hold the tensors: one, or those of the index. */
 int orw_safetensors_files(const orw_safetensors *file);
 const char *orw_safetensors_file(const orw_safetensors *file, int i);
 /* Another name for tensor i, under which a network then finds it; NULL: no network needs it, it is not extra. */
 orw_status orw_safetensors_rename(orw_safetensors *file, int i, const char *name);
+/* Of a network that was saved from within a wrapper: takes `prefix` ("module.") off the names and sets aside what is
+ * not behind it. NULL: the prefix is found; a file that holds the network twice is refused. */
+orw_status orw_safetensors_unwrap(orw_safetensors *file, const orw_network *network, const char *prefix);
 /* Stability AI's names of a Stable Diffusion 3 in one file (model.diffusion_model.*, first_stage_model.*): does the
  * file have them; gives the tensors of the transformer, or of the decoder, diffusers' names, in diffusers' shapes, and
  * sets the others aside. */
@@ -241,7 +245,9 @@ typedef struct orw_adapters_strength {
  * and the file's adapters; caller frees *values. Rank from the shapes; alpha from the metadata, from tensors *.alpha
  * and from PEFT's adapter_config.json, which is `config` or (NULL) the one in the file's folder; they must agree; else
  * alpha is the rank. What was found goes to `strength` (may be NULL). Missing, extra and mis-shaped tensors are named;
- * adapters that this suite made for other weights are refused. _save: of `metadata` (may be NULL) the keys about.* */
+ * adapters that this suite made for other weights are refused. _save: of `metadata` (may be NULL) the keys about.*; B
+ * is written times alpha/rank, with the rank as alpha, and _load undoes that (exactly where alpha/rank is a power of
+ * two). */
 orw_status orw_adapters_load(const char *path, const char *config, const orw_network *base, const float *base_values,
                              orw_network **adapted, float **values, orw_adapters_strength *strength);
 orw_status orw_adapters_save(const char *path, const orw_network *adapted, const float *values,

@@ -41,8 +41,8 @@ static orw_status take(const char *path, json_t *config, orw_dictionary *descrip
     json_object_foreach(config, key, value) {
         char text[ORW_JSON_TEXT];
         if (key[0] == '_' || listed(classes[which].dropped, key)) continue;
-        if (strncmp(key, "latents_", 8) == 0 && json_is_null(value))
-            continue; /* a mean or deviation of its own: none */
+        /* An option of a newer diffusers that is switched off. */
+        if ((json_is_null(value) || json_is_false(value)) && !orw_network_knows(description, key)) continue;
         ORW_CALL(orw_json_as_text(path, key, value, text));
         ORW_CALL(orw_dictionary_set(description, key, "%s", text));
     }

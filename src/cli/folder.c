@@ -31,3 +31,12 @@ orw_status orw_folder_find(const char *folder, const char *part, orw_folder_part
 bool orw_folder_scheduler(const char *folder, char path[ORW_OUTPUT]) {
     return join(folder, "scheduler", "scheduler_config.json", path) && orw_file_exists(path);
 }
+
+bool orw_folder_adapters(const char *folder, char path[ORW_OUTPUT]) {
+    /* The last two are not read, but refused with the way to convert them. */
+    static const char *const names[] = {"adapter_model.safetensors", "pytorch_lora_weights.safetensors",
+                                        "adapter_model.bin", "pytorch_lora_weights.bin"};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (join(folder, "", names[i], path) && orw_file_exists(path)) return true;
+    return false;
+}

@@ -13,11 +13,12 @@
 
 static const char usage[] =
     "usage: orw import SOURCE OUT.h5 [--config CONFIG.json] [--base BASE.h5] [--height H] [--width W] [--shift S]\n"
+    "                  [--prefix TEXT]\n"
     "Turns a PyTorch checkpoint into a model file; `orw export-weights` turns it back, bit for bit where it was "
     "float32.\n"
     "`orw sample` draws from it, and base.init = OUT.h5 makes it the base model of an experiment. SOURCE is one of\n"
     "\n"
-    "  FILE.safetensors             tensors of dtype F32, F16 or BF16 (they become float32)\n"
+    "  FILE.safetensors             tensors of dtype F32, F16, BF16 or F64 (they become float32)\n"
     "  FILE.safetensors.index.json  the same in several files\n"
     "  DIR                          a UNet2DModel of diffusers with its scheduler, as a DDPMPipeline is saved\n"
     "  DIR                          a Stable Diffusion 3 or 3.5 of diffusers: its transformer/ and the shift of "
@@ -26,7 +27,7 @@ static const char usage[] =
     "  sd3_medium.safetensors       the same as Stability AI publishes it, in one file\n"
     "\n"
     "The network is built from the file's metadata: model = torchcfm.UNetModelWrapper, in_channels, height, width,\n"
-    "num_channels, num_res_blocks and whatever differs from TorchCFM's defaults (all keys: docs/networks.md). "
+    "num_channels, num_res_blocks and whatever differs from TorchCFM's defaults (all keys: docs/models.md). "
     "Tensors have\n"
     "their state_dict names. Which weights these are, the last ones or their moving average (EMA), is\n"
     "decided where the file is made: TorchCFM's .pt holds both, net_model and ema_model, and samples come from the "
@@ -34,7 +35,8 @@ static const char usage[] =
     "\n"
     "  --config FILE  diffusers' config.json of a Stable Diffusion 3 transformer describes the network (default: the\n"
     "                 one in the folder of FILE.safetensors, when the metadata name no network)\n"
-    "  --base FILE    FILE.safetensors holds low-rank adapters (LoRA) in diffusers', PEFT's or kohya's names for this\n"
+    "  --base FILE    the file or folder holds low-rank adapters (LoRA) in diffusers', PEFT's or kohya's names for "
+    "this\n"
     "                 model; OUT.h5 names it. alpha comes from the metadata (lora_adapter_metadata, lora_alpha, "
     "alpha,\n"
     "                 ss_network_alpha), from tensors *.alpha, from PEFT's adapter_config.json (--config, or the one "
@@ -43,6 +45,7 @@ static const char usage[] =
     "  --height H, --width W  of the latents, an eighth of the image's, that the model is to be used at (default: its\n"
     "                 config's sample_size)\n"
     "  --shift S      of the sampler's times, where no scheduler_config.json says it\n"
+    "  --prefix TEXT  which network of a file that holds several, by how its names begin: ema_model.\n"
     "\n"
     "A PyTorch file (.pt, .pth, .ckpt, .bin), or a safetensors file without metadata (safetensors.torch.load_file "
     "instead\n"
@@ -56,10 +59,10 @@ static const char usage[] =
     "                \"num_channels\": \"32\", \"num_res_blocks\": \"1\"})\n";
 
 /* What is kept of the metadata goes into text attributes, whose names and values have limits. */
-enum { KEY_MOST = 128, VALUE_MOST = 60000 };
+enum { KEY_MOST = 128, VALUE_MOST = 60000, NOTES_MOST = 1000 };
 
 typedef struct request {
-    const char *path, *out, *config, *base;
+    const char *path, *out, *config, *base, *prefix;
     const char *height, *width, *shift; /* of the description, where given */
     const char *scheduler;              /* scheduler_config.json, or NULL */
     bool decoder;                       /* of a file that has both, the decoder is meant */
@@ -100,7 +103,9 @@ static orw_status describe(const char *path, const orw_safetensors *file, orw_di
         const char *key, *value;
         char name[KEY_MOST + 32];
         orw_dictionary_at(metadata, i, &key, &value);
-        if (strlen(key) > KEY_MOST || strlen(value) > VALUE_MOST)
+        const bool fits = strlen(key) <= KEY_MOST && strlen(value) <= VALUE_MOST;
+        if (!is_fact(key) && (!fits || i >= NOTES_MOST)) continue; /* thumbnails, counts of tags */
+        if (!fits)
             return orw_error(
                 ORW_ERR_INPUT,
                 "%s: __metadata__ key %.64s: %zu characters with a value of %zu, expected at most %d and %d", path, key,
@@ -137,26 +142,41 @@ static orw_status describe_use(const request *r, orw_dictionary *description) {
     return r->shift ? orw_dictionary_set(description, "shift", "%s", r->shift) : ORW_OK;
 }
 
-/* What the network is built from: the metadata, and config.json where they name no network. */
+/* What trainers and galleries note in a file. Any other unknown key may be a misspelt setting of the network. */
+static bool is_note(const char *key, const char *value) {
+    static const char *const starts[] = {"ss_",      "sshs_",     "ot_",         "_",         "author",
+                                         "comment",  "date",      "description", "licen",     "prompt",
+                                         "software", "thumbnail", "title",       "training_", "workflow"};
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
+        if (strncmp(key, starts[i], strlen(starts[i])) == 0) return true;
+    return strchr(key, '.') || strlen(key) > KEY_MOST || strlen(value) > 64;
+}
+
+/* What the network is built from: the metadata, and config.json where they name no network. `source`: which file. */
 static orw_status describe_network(const char *path, const orw_safetensors *file, const char *config,
-                                   orw_dictionary *description) {
+                                   orw_dictionary *description, char source[ORW_OUTPUT]) {
     const orw_dictionary *metadata = orw_safetensors_metadata(file);
-    char beside[ORW_OUTPUT];
-    for (int i = 0; i < orw_dictionary_size(metadata); i++) {
-        const char *key, *value;
-        orw_dictionary_at(metadata, i, &key, &value);
-        ORW_CALL(orw_dictionary_set(description, key, "%s", value));
-    }
-    if (!config && !orw_dictionary_get(metadata, "kind") && !orw_dictionary_get(metadata, "model")) {
-        ORW_CALL(orw_json_beside(path, "config.json", beside));
-        if (!orw_file_exists(beside))
+    const char *kind = orw_dictionary_get(metadata, "kind"), *model = orw_dictionary_get(metadata, "model");
+    if (config) snprintf(source, ORW_OUTPUT, "%s", config);
+    if (!config && !kind && !model) {
+        ORW_CALL(orw_json_beside(path, "config.json", source));
+        if (!orw_file_exists(source))
             return orw_error(ORW_ERR_INPUT,
                              "%s: kind: missing; its metadata (%d keys) do not name the network, and there is no "
                              "config.json beside it; `orw import --help` shows how to write them",
                              path, orw_dictionary_size(metadata));
-        config = beside;
+        config = source;
     }
-    return config ? orw_diffusers_read(config, description) : ORW_OK;
+    if (kind) ORW_CALL(orw_dictionary_set(description, "kind", "%s", kind));
+    if (model) ORW_CALL(orw_dictionary_set(description, "model", "%s", model));
+    if (config) ORW_CALL(orw_diffusers_read(config, description));
+    for (int i = 0; i < orw_dictionary_size(metadata); i++) {
+        const char *key, *value;
+        orw_dictionary_at(metadata, i, &key, &value);
+        if (!orw_network_knows(description, key) && (config || is_note(key, value))) continue;
+        if (!orw_dictionary_get(description, key)) ORW_CALL(orw_dictionary_set(description, key, "%s", value));
+    }
+    return ORW_OK;
 }
 
 typedef struct imported {
@@ -188,6 +208,8 @@ static orw_status set_encoder_aside(orw_safetensors *file, const orw_network *ne
 static orw_status build(const request *r, orw_safetensors *file, orw_network **network) {
     orw_dictionary *description = NULL;
     orw_status status = ORW_OK;
+    char source[ORW_OUTPUT];
+    snprintf(source, sizeof source, "%s", r->path);
     ORW_CALL(orw_dictionary_create(&description));
     if (orw_stability_named(file)) {
         ORW_TRY(status, orw_stability_names(file, r->decoder), done);
@@ -195,9 +217,10 @@ static orw_status build(const request *r, orw_safetensors *file, orw_network **n
                 (r->decoder ? orw_stability_describe_decoder : orw_stability_describe)(r->path, file, description),
                 done);
     } else
-        ORW_TRY(status, describe_network(r->path, file, r->config, description), done);
+        ORW_TRY(status, describe_network(r->path, file, r->config, description, source), done);
     ORW_TRY(status, describe_use(r, description), done);
-    ORW_TRY(status, orw_cli_named(orw_network_create(description, network), r->path), done);
+    ORW_TRY(status, orw_cli_named(orw_network_create(description, network), source), done);
+    ORW_TRY(status, orw_safetensors_unwrap(file, *network, r->prefix), done);
     status = set_encoder_aside(file, *network);
 done:
     orw_dictionary_destroy(&description);
@@ -311,9 +334,10 @@ static orw_status import_folder(request *r) {
     orw_folder_part part, vae;
     char scheduler[ORW_OUTPUT];
     bool found, decodes;
-    if (r->config || r->base)
-        return orw_error(ORW_ERR_INPUT, "%s: a folder, expected no %s", r->path, r->config ? "--config" : "--base");
+    if (r->config) return orw_error(ORW_ERR_INPUT, "%s: a folder, expected no --config", r->path);
     ORW_CALL(orw_folder_find(r->path, "transformer", &part, &found));
+    if (!found && orw_folder_adapters(r->path, part.weights))
+        return orw_error(ORW_ERR_INPUT, "%s: adapters need --base, the model that they belong to", part.weights);
     if (!found)
         return orw_error(
             ORW_ERR_INPUT,
@@ -330,12 +354,25 @@ static orw_status import_folder(request *r) {
 static orw_status import_file(const request *r) {
     orw_safetensors *file = NULL;
     bool both = false;
-    if (r->base) return import(r);
     ORW_CALL(orw_safetensors_open(r->path, &file));
     both = orw_stability_named(file) && orw_safetensors_has(file, "first_stage_model.decoder.conv_in.weight");
     orw_safetensors_close(&file);
     request decoder = {.path = r->path};
     return both ? import_both(r, &decoder) : import(r);
+}
+
+/* A file of adapters, or the folder that holds it. */
+static orw_status import_adapters(request r) {
+    char weights[ORW_OUTPUT];
+    if (r.prefix) return orw_error(ORW_ERR_INPUT, "--prefix: not together with --base");
+    if (!orw_is_folder(r.path)) return import(&r);
+    if (!orw_folder_adapters(r.path, weights))
+        return orw_error(
+            ORW_ERR_INPUT,
+            "%s: a folder, expected no --base, or adapter_model.safetensors or pytorch_lora_weights.safetensors in it",
+            r.path);
+    r.path = weights;
+    return import(&r);
 }
 
 static orw_status answer(void *context, const orw_cli_operands *operands) {
@@ -351,6 +388,7 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
                              r->path);
         return orw_cli_pipeline_import(r->path, r->out);
     }
+    if (r->base) return import_adapters(*r);
     return orw_is_folder(r->path) ? import_folder(r) : import_file(r);
 }
 
@@ -359,6 +397,7 @@ int orw_cli_import(int argc, char **argv) {
     const orw_cli_option options[] = {
         {"--config", ORW_CLI_TEXT, &r.config, 0, 0}, {"--base", ORW_CLI_MODEL, &r.base, 0, 0},
         {"--height", ORW_CLI_TEXT, &r.height, 0, 0}, {"--width", ORW_CLI_TEXT, &r.width, 0, 0},
-        {"--shift", ORW_CLI_TEXT, &r.shift, 0, 0},   {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+        {"--shift", ORW_CLI_TEXT, &r.shift, 0, 0},   {"--prefix", ORW_CLI_TEXT, &r.prefix, 0, 0},
+        {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 2, 2, answer, &r);
 }

@@ -108,7 +108,11 @@ done:
 /* ---------------------------------------------------------------- other files ----------------------------------- */
 
 static const char *type_name(const char *type) {
-    return strcmp(type, "f16") == 0 ? "float16" : strcmp(type, "bf16") == 0 ? "bfloat16" : "float32";
+    static const char *const names[][2] = {
+        {"f16", "float16"}, {"bf16", "bfloat16"}, {"f32", "float32"}, {"f64", "float64"}};
+    for (size_t i = 0; i < sizeof names / sizeof *names; i++)
+        if (strcmp(type, names[i][0]) == 0) return names[i][1];
+    return type;
 }
 
 static orw_status describe_safetensors(const char *path) {

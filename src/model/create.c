@@ -55,11 +55,20 @@ static orw_status find_architecture(const orw_dictionary *description, const orw
     return orw_error(ORW_ERR_INPUT, "kind: %s found, expected %s", kind, known);
 }
 
+static bool knows(const orw_architecture *architecture, const char *key) {
+    return listed(architecture->keys, key) || listed(descriptive, key) || strncmp(key, "about.", 6) == 0;
+}
+
+bool orw_network_knows(const orw_dictionary *description, const char *key) {
+    const orw_architecture *architecture = NULL;
+    return find_architecture(description, &architecture) != ORW_OK || knows(architecture, key);
+}
+
 static orw_status refuse_unknown_keys(const orw_dictionary *description, const orw_architecture *architecture) {
     for (int i = 0; i < orw_dictionary_size(description); i++) {
         const char *key, *value;
         orw_dictionary_at(description, i, &key, &value);
-        if (!listed(architecture->keys, key) && !listed(descriptive, key) && strncmp(key, "about.", 6) != 0)
+        if (!knows(architecture, key))
             return orw_error(ORW_ERR_INPUT, "%s: no key of a %s description (value %s)", key, architecture->kind,
                              value);
     }

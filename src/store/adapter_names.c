@@ -4,12 +4,12 @@
  *   kohya             lora_unet_MODULE.lora_down.weight and .lora_up, with MODULE's dots as underlines
  *   older diffusers   transformer.MODULE.lora.down.weight and .up
  *
- * and MODULE.alpha in any of them. */
+ * and MODULE.alpha in any of them. MODULE is diffusers' name of a layer, or Stability AI's. */
 #include "adapters.h"
 
 #include <string.h>
 
-enum { LONGEST = 200 };
+enum { LONGEST = ORW_LAYER_NAME };
 
 typedef struct words {
     char module[LONGEST];
@@ -58,29 +58,33 @@ static bool split(const char *name, words *w) {
     return false;
 }
 
-/* Is `flat` the dotted `name`, with underlines for dots? */
-static bool is_flat(const char *flat, const char *name, size_t length) {
-    for (size_t i = 0; i < length; i++)
-        if (flat[i] != (name[i] == '.' ? '_' : name[i])) return false;
-    return flat[length] == '\0';
+/* What trainers and wrappers put before a layer's name, in any order. */
+static const char *skip_wrappers(const char *name) {
+    static const char *const wrappers[] = {
+        "base_model.model.", "transformer.", "unet.", "diffusion_model.", "model.",
+        "module.",           "_orig_mod.",   "net.",  "lora_unet_",       "lora_transformer_"};
+    for (size_t i = 0; i < sizeof wrappers / sizeof *wrappers;)
+        if (starts_with(name, wrappers[i])) {
+            name += strlen(wrappers[i]);
+            i = 0;
+        } else
+            i++;
+    return name;
+}
+
+bool orw_adapter_of_text(const char *name) {
+    name = skip_wrappers(name);
+    return starts_with(name, "lora_te") || starts_with(name, "text_encoder");
 }
 
 /* The module of the base that `given` means, in its own name; false where the base has no such. */
 static bool find_module(const orw_network *base, const char *given, char module[LONGEST]) {
     static const char ending[] = ".weight";
-    const char *flat = NULL;
-    if (starts_with(given, "lora_unet_")) flat = given + strlen("lora_unet_");
-    if (starts_with(given, "lora_transformer_")) flat = given + strlen("lora_transformer_");
-    if (!flat) {
-        if (starts_with(given, "base_model.model.")) given += strlen("base_model.model.");
-        if (starts_with(given, "transformer.")) given += strlen("transformer.");
-    }
     for (int i = 0; i < orw_network_parameter_count(base); i++) {
         const char *name = orw_network_parameter(base, i)->name;
         const size_t length = strlen(name), tail = strlen(ending);
         if (length <= tail || length - tail >= LONGEST || strcmp(name + length - tail, ending) != 0) continue;
-        if (flat ? is_flat(flat, name, length - tail)
-                 : strncmp(given, name, length - tail) == 0 && given[length - tail] == '\0') {
+        if (orw_same_layer(given, name, length - tail)) {
             memcpy(module, name, length - tail);
             module[length - tail] = '\0';
             return true;
@@ -105,14 +109,57 @@ static orw_status take_alpha(const char *path, const orw_safetensors *file, cons
     return ORW_OK;
 }
 
+/* Adapters of layers that take none here: how many, and the names of the first few. */
+typedef struct misfits {
+    int count;
+    char names[3 * (LONGEST + 2)];
+} misfits;
+
+static void add_misfit(misfits *m, const char *module) {
+    const size_t used = strlen(m->names);
+    if (m->count++ < 3) snprintf(m->names + used, sizeof m->names - used, "%s%s", used ? ", " : "", module);
+}
+
+/* An adapter of queries, keys and values in one is three that share A and have a third of B's rows each. */
+static orw_status rename_factor(orw_safetensors *file, int i, char part, int count, char modules[3][LONGEST]) {
+    char names[3][LONGEST + 64];
+    for (int k = 0; k < count; k++)
+        snprintf(names[k], sizeof *names, "transformer.%.199s.lora_%c.weight", modules[k], part);
+    if (count == 1) return orw_safetensors_rename(file, i, names[0]);
+    return orw_stored_triple(file, i, (const char *[]){names[0], names[1], names[2]}, part == 'A');
+}
+
+static orw_status take_tensor(orw_safetensors *file, int i, const words *w, const orw_network *base,
+                              orw_alpha_tensors *alphas, misfits *unfit) {
+    char modules[3][LONGEST];
+    const char *given = skip_wrappers(w->module);
+    const int count = find_module(base, given, modules[0]) ? 1 : orw_stability_layer(given, modules);
+    if (!count) return ORW_OK;
+    if (!starts_with(modules[0], "transformer_blocks.") || !strstr(modules[0], ".attn.")) {
+        if (w->part == 'B') add_misfit(unfit, given);
+        return ORW_OK;
+    }
+    if (w->part != 'a') return rename_factor(file, i, w->part, count, modules);
+    ORW_CALL(take_alpha(file->path, file, orw_safetensors_name(file, i), alphas));
+    return orw_safetensors_rename(file, i, NULL);
+}
+
 orw_status orw_adapter_names(const char *path, orw_safetensors *file, const orw_network *base,
                              orw_alpha_tensors *alphas) {
-    char adapter[LONGEST] = "", module[LONGEST], name[LONGEST + 64];
+    char adapter[LONGEST] = "";
+    const char *text = NULL;
+    misfits unfit = {0};
     bool first = true;
     *alphas = (orw_alpha_tensors){0};
-    for (int i = 0; i < orw_safetensors_count(file); i++) {
+    for (int i = 0, count = orw_safetensors_count(file); i < count; i++) {
+        const char *name = orw_safetensors_name(file, i);
         words w;
-        if (!split(orw_safetensors_name(file, i), &w)) continue;
+        if (!split(name, &w)) continue;
+        if (orw_adapter_of_text(name)) {
+            text = name;
+            ORW_CALL(orw_safetensors_rename(file, i, NULL));
+            continue;
+        }
         if (w.part != 'a') {
             if (!first && strcmp(adapter, w.adapter) != 0)
                 return orw_error(ORW_ERR_INPUT, "%s: tensors of two adapters, '%s' and '%s', expected one", path,
@@ -121,14 +168,15 @@ orw_status orw_adapter_names(const char *path, orw_safetensors *file, const orw_
             first = false;
             alphas->pairs += w.part == 'B';
         }
-        if (!find_module(base, w.module, module)) continue;
-        if (w.part == 'a') {
-            ORW_CALL(take_alpha(path, file, orw_safetensors_name(file, i), alphas));
-            ORW_CALL(orw_safetensors_rename(file, i, NULL));
-            continue;
-        }
-        snprintf(name, sizeof name, "transformer.%s.lora_%c.weight", module, w.part);
-        ORW_CALL(orw_safetensors_rename(file, i, name));
+        orw_unwrap_name(w.module);
+        ORW_CALL(take_tensor(file, i, &w, base, alphas, &unfit));
     }
-    return ORW_OK;
+    if (text && first)
+        return REFUSE(file, "adapters of text encoders alone, expected the transformer's; extra: %s, ..", text);
+    if (!unfit.count) return ORW_OK;
+    return REFUSE(
+        file,
+        "adapters of %d layer%s that cannot be adapted here (%s%s), expected those of the joint attention alone; "
+        "merge them into the model (diffusers: fuse_lora) and import that",
+        unfit.count, unfit.count == 1 ? "" : "s", unfit.names, unfit.count > 3 ? ", .." : "");
 }

@@ -5,6 +5,7 @@
 #include <inttypes.h>
 #include <jansson.h>
 #include <string.h>
+#include <strings.h>
 
 static bool is_second_factor(const char *name) {
     static const char *const endings[] = {".lora_B.weight", ".lora_up.weight"};
@@ -22,7 +23,7 @@ static orw_status find_rank(const char *path, const orw_safetensors *file, int *
         const float *data;
         int64_t shape[8];
         int extents;
-        if (!is_second_factor(name)) continue;
+        if (file->tensors[i].aside || !is_second_factor(name)) continue;
         ORW_CALL(orw_safetensors_get(file, name, &extents, shape, &data));
         if (extents != 2 || shape[1] < 1 || shape[1] > 1 << 20)
             return orw_error(ORW_ERR_INPUT, "%s: tensor %s: rank %" PRId64 " found, expected at least 1", path, name,
@@ -98,22 +99,43 @@ static const json_t *setting(const settings *s, const char *key) {
     return json_object_get(s->object, name);
 }
 
+/* Most ways to begin adapters take their product out of the base's weights (PiSSA, OLoRA, CorDA, LoftQ, LoRA-GA), and
+ * PEFT keeps adding more: so the list is of those that do not. */
+static bool keeps_base(const char *start) {
+    static const char *const harmless[] = {"true", "false", "gaussian", "eva", "orthogonal", "mica", "nora"};
+    for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++)
+        if (strcasecmp(start, harmless[i]) == 0) return true;
+    return false;
+}
+
+static bool is_on(const json_t *value) {
+    return json_is_true(value) || json_object_size(value) || json_array_size(value);
+}
+
 /* What computes something else than W + alpha/r B A. */
 static orw_status refuse_kinds(const settings *s) {
-    static const char *const switches[] = {"use_rslora", "use_dora"};
-    static const char *const starts[] = {"pissa", "olora", "corda", "loftq"};
+    static const char *const switches[] = {"use_rslora",
+                                           "use_dora",
+                                           "use_qalora",
+                                           "use_bdlora",
+                                           "kasa_config",
+                                           "arrow_config",
+                                           "alora_invocation_tokens",
+                                           "layer_replication"};
     for (size_t i = 0; i < sizeof switches / sizeof *switches; i++)
-        if (json_is_true(setting(s, switches[i])))
+        if (is_on(setting(s, switches[i])))
             return orw_error(ORW_ERR_INPUT, "%s: %s%s in %s, expected plain adapters", s->path, s->prefix, switches[i],
                              s->source);
     const char *type = json_string_value(setting(s, "peft_type"));
     const char *begin = json_string_value(setting(s, "init_lora_weights"));
     if (type && strcmp(type, "LORA") != 0)
         return orw_error(ORW_ERR_INPUT, "%s: peft_type %s in %s, expected LORA", s->path, type, s->source);
-    for (size_t i = 0; begin && i < sizeof starts / sizeof *starts; i++)
-        if (strncmp(begin, starts[i], strlen(starts[i])) == 0)
-            return orw_error(ORW_ERR_INPUT, "%s: init_lora_weights %s in %s, which changes the base model, too",
-                             s->path, begin, s->source);
+    if (begin && !keeps_base(begin))
+        return orw_error(
+            ORW_ERR_INPUT,
+            "%s: init_lora_weights %s in %s, expected a start that is known to leave the base model as it is; "
+            "PEFT makes plain adapters with save_pretrained(path_initial_model_for_weight_conversion=..)",
+            s->path, begin, s->source);
     return ORW_OK;
 }
 

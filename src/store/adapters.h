@@ -2,7 +2,7 @@
 #ifndef ORW_STORE_ADAPTERS_H
 #define ORW_STORE_ADAPTERS_H
 
-#include "orw/store.h"
+#include "stored.h"
 
 /* What the tensors *.alpha of a file say. */
 typedef struct orw_alpha_tensors {
@@ -10,8 +10,12 @@ typedef struct orw_alpha_tensors {
     double alpha;     /* the same in all */
 } orw_alpha_tensors;
 
+/* Is it the name of an adapter's tensor of a text encoder? */
+bool orw_adapter_of_text(const char *name);
+
 /* Gives the tensors of `file`, in PEFT's, kohya's or diffusers' names, the names of an adapted network's table, and
- * reads the tensors *.alpha, which must agree. What has another name keeps it. */
+ * reads the tensors *.alpha, which must agree. Those of text encoders are set aside; adapters of layers that take none
+ * here are refused; what has another name keeps it. */
 orw_status orw_adapter_names(const char *path, orw_safetensors *file, const orw_network *base,
                              orw_alpha_tensors *alphas);
 

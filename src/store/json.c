@@ -25,6 +25,8 @@ orw_status orw_json_read(const char *path, json_t **object) {
         return orw_error(ORW_ERR_INPUT, "%s: no plain file of at most %d bytes", path, most_bytes);
     FILE *stream = fopen(path, "rb");
     if (!stream) return orw_error(ORW_ERR_INPUT, "%s: cannot be opened: %s", path, strerror(errno));
+    char mark[3]; /* Notepad's byte order mark */
+    if (fread(mark, 1, 3, stream) != 3 || memcmp(mark, "\357\273\277", 3) != 0) rewind(stream);
     json_t *found = json_loadf(stream, JSON_REJECT_DUPLICATES, &error);
     fclose(stream);
     if (!found) return orw_error(ORW_ERR_INPUT, "%s: no valid JSON: %s (line %d)", path, error.text, error.line);

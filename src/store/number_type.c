@@ -1,4 +1,4 @@
-/* number_type.c - the types that published weights have: the table of src/tensor, and float16. */
+/* number_type.c - the types of tensors in safetensors files. */
 #include <string.h>
 
 #include "stored.h"
@@ -41,9 +41,27 @@ static void narrow_f16(const float *values, void *stored, size_t count) {
     }
 }
 
+#define WIDEN(name, type)                                                                                              \
+    static void name(const void *stored, float *values, size_t count) {                                                \
+        for (size_t i = 0; i < count; i++) {                                                                           \
+            type number;                                                                                               \
+            memcpy(&number, (const char *)stored + i * sizeof number, sizeof number);                                  \
+            values[i] = (float)number;                                                                                 \
+        }                                                                                                              \
+    }
+WIDEN(widen_f64, double)
+WIDEN(widen_i64, int64_t)
+WIDEN(widen_i32, int32_t)
+
+static const orw_type_traits reals[] = {{"f16", 2, widen_f16, narrow_f16}, {"f64", 8, widen_f64, NULL}};
+static const orw_type_traits integers[] = {{"i64", 8, widen_i64, NULL}, {"i32", 4, widen_i32, NULL}};
+
 const orw_type_traits *orw_number_type(const char *name) {
-    static const orw_type_traits half = {"f16", 2, widen_f16, narrow_f16};
     if (strcmp(name, "F32") == 0) return orw_type_of(ORW_F32);
     if (strcmp(name, "BF16") == 0) return orw_type_of(ORW_BF16);
-    return strcmp(name, "F16") == 0 ? &half : NULL;
+    return strcmp(name, "F16") == 0 ? &reals[0] : strcmp(name, "F64") == 0 ? &reals[1] : NULL;
+}
+
+const orw_type_traits *orw_integer_type(const char *name) {
+    return strcmp(name, "I64") == 0 ? &integers[0] : strcmp(name, "I32") == 0 ? &integers[1] : NULL;
 }

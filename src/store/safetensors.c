@@ -59,7 +59,8 @@ const char *orw_safetensors_name(const orw_safetensors *file, int i) {
     return file->tensors[i].name;
 }
 const char *orw_safetensors_type(const orw_safetensors *file, int i) {
-    return file->tensors[i].type->name;
+    const orw_stored *t = &file->tensors[i];
+    return orw_number_type(t->dtype) ? t->type->name : t->dtype;
 }
 int orw_safetensors_files(const orw_safetensors *file) {
     return file->shards;
@@ -84,12 +85,38 @@ orw_status orw_safetensors_rename(orw_safetensors *file, int i, const char *name
     return orw_safetensors_enter(file, i);
 }
 
+orw_status orw_stored_triple(orw_safetensors *file, int i, const char *const names[3], bool shared) {
+    orw_stored *grown = realloc(file->tensors, ((size_t)file->count + 2) * sizeof *grown);
+    if (!grown) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its tensors", file->path);
+    file->tensors = grown;
+    orw_stored *first = &grown[i];
+    const uint64_t step = shared ? 0 : (first->end - first->begin) / 3;
+    if (!shared) {
+        if (first->rank < 1 || first->shape[0] % 3)
+            return REFUSE(file, "tensor %s: expected rows for queries, keys and values", first->name);
+        first->shape[0] /= 3;
+        first->end = first->begin + step;
+    }
+    for (uint64_t part = 1; part < 3; part++) {
+        orw_stored *t = &grown[file->count++];
+        *t = *first;
+        t->begin += step * part;
+        t->end += step * part;
+        t->numbers = NULL;
+        t->name = strdup(names[part]);
+        if (!t->name) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a tensor's name", file->path);
+        ORW_CALL(orw_safetensors_enter(file, file->count - 1));
+    }
+    return orw_safetensors_rename(file, i, names[0]);
+}
+
 /* ---------------------------------------------------------------- numbers --------------------------------------- */
 
 orw_status orw_safetensors_get(const orw_safetensors *file, const char *name, int *rank, int64_t *shape,
                                const float **data) {
     orw_stored *t = orw_safetensors_find(file, name);
     if (!t) return REFUSE(file, "tensor %s: missing", name);
+    ORW_CALL(orw_stored_readable(file, t));
     if (!t->numbers) {
         t->numbers = malloc((orw_stored_count(t) + 1) * sizeof *t->numbers);
         if (!t->numbers) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for tensor %s", file->path, name);

@@ -19,7 +19,7 @@ static orw_status parse_shape(const orw_shard *shard, orw_stored *t, const json_
         if (!json_is_integer(size) || json_integer_value(size) < 0)
             return REFUSE(shard, "tensor %s: shape[%d] is no non-negative integer", t->name, i);
         t->shape[i] = json_integer_value(size);
-        if (__builtin_mul_overflow(*count, (uint64_t)t->shape[i], count) || *count > UINT64_MAX / sizeof(float))
+        if (__builtin_mul_overflow(*count, (uint64_t)t->shape[i], count) || *count > UINT64_MAX / sizeof(double))
             return REFUSE(shard, "tensor %s: its shape has more elements than can be counted", t->name);
     }
     return ORW_OK;
@@ -28,8 +28,10 @@ static orw_status parse_shape(const orw_shard *shard, orw_stored *t, const json_
 static orw_status parse_type(const orw_shard *shard, orw_stored *t, const json_t *entry) {
     const char *type = json_string_value(json_object_get(entry, "dtype"));
     if (!type) return REFUSE(shard, "tensor %s: dtype missing, expected F32, F16 or BF16", t->name);
+    snprintf(t->dtype, sizeof t->dtype, "%s", type);
+    if (!*type || type[strspn(type, "ABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789_")])
+        return REFUSE(shard, "tensor %s: dtype '%s' found, expected a name such as F32", t->name, type);
     t->type = orw_number_type(type);
-    if (!t->type) return REFUSE(shard, "tensor %s: dtype %s found, expected F32, F16 or BF16", t->name, type);
     return ORW_OK;
 }
 
@@ -40,6 +42,7 @@ static orw_status parse_tensor(const orw_shard *shard, orw_stored *t, const char
     uint64_t count = 0;
     ORW_CALL(parse_type(shard, t, entry));
     ORW_CALL(parse_shape(shard, t, json_object_get(entry, "shape"), &count));
+    if (!t->type && count == 1) t->type = orw_integer_type(t->dtype); /* a setting, such as an adapter's alpha */
     const json_t *offsets = json_object_get(entry, "data_offsets");
     const json_t *begin = json_array_get(offsets, 0), *end = json_array_get(offsets, 1);
     if (json_array_size(offsets) != 2 || !json_is_integer(begin) || !json_is_integer(end))
@@ -53,13 +56,14 @@ static orw_status parse_tensor(const orw_shard *shard, orw_stored *t, const char
                       name, from, to, shard->bytes);
     t->begin = (uint64_t)from;
     t->end = (uint64_t)to;
-    if (t->end - t->begin != count * t->type->size)
+    if (t->type && t->end - t->begin != count * t->type->size)
         return REFUSE(shard, "tensor %s: %" PRIu64 " bytes found, expected %" PRIu64 " for its shape", name,
                       t->end - t->begin, count * (uint64_t)t->type->size);
     return ORW_OK;
 }
 
 static orw_status parse_metadata(orw_safetensors *file, const orw_shard *shard, json_t *metadata) {
+    if (json_is_null(metadata)) return ORW_OK;
     if (!json_is_object(metadata)) return REFUSE(shard, "%s is no JSON object", "__metadata__");
     const char *key;
     json_t *value;

@@ -53,7 +53,18 @@ static void list_name(char *list, size_t capacity, int seen, const char *name) {
     if (seen < NAMES_SHOWN) snprintf(list + used, capacity - used, "%s%s", seen ? ", " : "", name);
 }
 
+/* Counters, masks and tables of positions hold nothing that was learnt. */
+static bool is_extra(const orw_stored *t) {
+    const bool whole_numbers = t->dtype[0] == 'I' || t->dtype[0] == 'U' || strcmp(t->dtype, "BOOL") == 0;
+    return !t->claimed && !t->aside && !whole_numbers;
+}
+
 orw_status orw_safetensors_load_network(const orw_safetensors *file, const orw_network *network, float *values) {
+    return orw_safetensors_load_some(file, network, values, NULL);
+}
+
+orw_status orw_safetensors_load_some(const orw_safetensors *file, const orw_network *network, float *values,
+                                     bool (*may_lack)(const orw_safetensors *file, const char *name)) {
     char missing[NAMES_SHOWN * 100] = "", extra[NAMES_SHOWN * 100] = "";
     int absent = 0, unused = 0;
     for (int i = 0; i < file->count; i++) file->tensors[i].claimed = false;
@@ -61,22 +72,24 @@ orw_status orw_safetensors_load_network(const orw_safetensors *file, const orw_n
         const orw_parameter *parameter = orw_network_parameter(network, i);
         orw_stored *t = orw_safetensors_find(file, parameter->name);
         if (!t) {
-            list_name(missing, sizeof missing, absent++, parameter->name);
+            if (!may_lack || !may_lack(file, parameter->name))
+                list_name(missing, sizeof missing, absent++, parameter->name);
             continue;
         }
+        ORW_CALL(orw_stored_readable(file, t));
         ORW_CALL(check_shape(file, t, parameter));
         t->claimed = true;
     }
     for (int i = 0; i < file->count; i++)
-        if (!file->tensors[i].claimed && !file->tensors[i].aside)
-            list_name(extra, sizeof extra, unused++, file->tensors[i].name);
+        if (is_extra(&file->tensors[i])) list_name(extra, sizeof extra, unused++, file->tensors[i].name);
     if (absent || unused)
         return REFUSE(file, "not the tensors of this network: %d missing%s%s%s, %d extra%s%s%s", absent,
                       absent ? ": " : "", missing, absent > NAMES_SHOWN ? ", .." : "", unused, unused ? ": " : "",
                       extra, unused > NAMES_SHOWN ? ", .." : "");
     for (int i = 0; values && i < orw_network_parameter_count(network); i++) {
         const orw_parameter *parameter = orw_network_parameter(network, i);
-        ORW_CALL(import(file, orw_safetensors_find(file, parameter->name), parameter, values));
+        const orw_stored *t = orw_safetensors_find(file, parameter->name);
+        if (t) ORW_CALL(import(file, t, parameter, values));
     }
     return ORW_OK;
 }
@@ -109,11 +122,11 @@ static json_t *as_json(const char *text) {
 }
 
 /* The header as compact JSON in PyTorch's order; NULL without memory. The caller frees. */
-static char *make_header(const orw_network *network, const orw_dictionary *metadata) {
+static char *make_header(const orw_network *network, const orw_dictionary *description,
+                         const orw_dictionary *metadata) {
     json_t *header = json_object(), *about = json_object();
     int failed = json_object_set_new(header, "__metadata__", about);
     failed |= json_object_set_new(about, "format", json_string("pt"));
-    const orw_dictionary *description = orw_network_description(network);
     const char *key, *value;
     for (int i = 0; i < orw_dictionary_size(description); i++) {
         orw_dictionary_at(description, i, &key, &value);
@@ -159,10 +172,15 @@ static bool write_content(FILE *stream, const char *header, const orw_network *n
 
 orw_status orw_safetensors_save_network(const char *path, const orw_network *network, const float *values,
                                         const orw_dictionary *metadata) {
+    return orw_safetensors_save_as(path, network, orw_network_description(network), values, metadata);
+}
+
+orw_status orw_safetensors_save_as(const char *path, const orw_network *network, const orw_dictionary *description,
+                                   const float *values, const orw_dictionary *metadata) {
     size_t largest = 0;
     for (int i = 0; i < orw_network_parameter_count(network); i++)
         if (orw_network_parameter(network, i)->count > largest) largest = orw_network_parameter(network, i)->count;
-    char *header = make_header(network, metadata), *aside = NULL;
+    char *header = make_header(network, description, metadata), *aside = NULL;
     float *torch = malloc(largest * sizeof *torch);
     orw_status status = ORW_OK;
     FILE *stream = NULL;

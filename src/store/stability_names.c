@@ -76,30 +76,22 @@ static orw_status rename_in(orw_safetensors *file, int i, const char *prefix, co
 /* Tensor i becomes three, each a third of its rows. */
 static orw_status split_rows(orw_safetensors *file, int i, const char *prefix, const char *const ours[3],
                              const char *end) {
-    orw_stored *grown = realloc(file->tensors, ((size_t)file->count + 2) * sizeof *grown), *whole;
-    if (!grown) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its tensors", file->path);
-    file->tensors = grown;
-    whole = &grown[i];
-    if (whole->rank < 1 || whole->shape[0] % 3)
-        return REFUSE(file, "tensor %s: expected rows for queries, keys and values", whole->name);
-    const uint64_t third = (whole->end - whole->begin) / 3;
-    whole->shape[0] /= 3;
-    whole->end = whole->begin + third;
-    for (int part = 2; part >= 0; part--) {
-        char name[LONGEST];
-        const int at = part == 0 ? i : file->count++;
-        snprintf(name, sizeof name, "%s%s%s", prefix, ours[part], end);
-        if (part > 0) {
-            grown[at] = grown[i];
-            grown[at].begin = whole->begin + third * (uint64_t)part;
-            grown[at].end = grown[at].begin + third;
-            grown[at].numbers = NULL;
-            grown[at].name = strdup(name);
-            if (!grown[at].name) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a tensor's name", file->path);
-        }
-        ORW_CALL(orw_safetensors_rename(file, at, name));
-    }
-    return ORW_OK;
+    char names[3][LONGEST];
+    for (int part = 0; part < 3; part++) snprintf(names[part], LONGEST, "%s%s%s", prefix, ours[part], end);
+    return orw_stored_triple(file, i, (const char *[]){names[0], names[1], names[2]}, false);
+}
+
+int orw_stability_layer(const char *theirs, char ours[3][ORW_LAYER_NAME]) {
+    int block, used = 0, count = 0;
+    const char *const *layers = NULL;
+    if (sscanf(theirs, "joint_blocks%*1[._]%3d%*1[._]%n", &block, &used) != 1 || !used) return 0;
+    for (size_t k = 0; k < COUNT(fused); k++)
+        if (orw_same_layer(theirs + used, fused[k].theirs, strlen(fused[k].theirs))) layers = fused[k].ours, count = 3;
+    for (size_t k = 0; k < COUNT(inside); k++)
+        if (orw_same_layer(theirs + used, inside[k].theirs, strlen(inside[k].theirs)))
+            layers = &inside[k].ours, count = 1;
+    for (int i = 0; i < count; i++) snprintf(ours[i], ORW_LAYER_NAME, "transformer_blocks.%d.%s", block, layers[i]);
+    return count;
 }
 
 /* Shift and scale become scale and shift. */
@@ -208,14 +200,42 @@ static bool begins(const char *name, const char *start) {
     return strncmp(name, start, strlen(start)) == 0;
 }
 
+/* A tensor that tells the transformer by its name, whatever stands before it: *before characters. */
+static const char *find_landmark(const orw_safetensors *file, int *before) {
+    static const char landmark[] = "joint_blocks.0.x_block.attn.qkv.weight";
+    for (int i = 0; i < file->count; i++) {
+        const char *name = file->tensors[i].name;
+        *before = (int)strlen(name) - (int)strlen(landmark);
+        if (*before >= 0 && *before < LONGEST && strcmp(name + *before, landmark) == 0) return name;
+    }
+    return NULL;
+}
+
 bool orw_stability_named(const orw_safetensors *file) {
-    for (int i = 0; i < file->count; i++)
-        if (begins(file->tensors[i].name, TRANSFORMER)) return true;
-    return false;
+    int before;
+    return last_block(file) >= 0 || find_landmark(file, &before);
+}
+
+/* The transformer alone, or saved from within a wrapper, gets the names that it has in the published file. */
+static orw_status restore_prefix(orw_safetensors *file) {
+    char prefix[LONGEST], name[2 * LONGEST];
+    int before;
+    const char *landmark = find_landmark(file, &before);
+    if (!landmark || last_block(file) >= 0) return ORW_OK;
+    snprintf(prefix, sizeof prefix, "%.*s", before, landmark);
+    for (int i = 0; i < file->count; i++) {
+        const char *old = file->tensors[i].name;
+        if (!begins(old, prefix) || strlen(old) >= LONGEST) continue;
+        if (begins(old, "first_stage_model.") || begins(old, "text_encoders.")) continue;
+        snprintf(name, sizeof name, TRANSFORMER "%s", old + before);
+        ORW_CALL(orw_safetensors_rename(file, i, name));
+    }
+    return ORW_OK;
 }
 
 orw_status orw_stability_names(orw_safetensors *file, bool decoder) {
-    static const char *const others[] = {"text_encoders.", "model_ema.", "cond_stage_model."};
+    static const char *const others[] = {"text_encoders.", "model_ema.", "cond_stage_model.", "conditioner."};
+    ORW_CALL(restore_prefix(file));
     const int last = last_block(file), stages = stages_of(file), count = file->count;
     for (int i = 0; i < count; i++) {
         const char *name = file->tensors[i].name;

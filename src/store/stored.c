@@ -18,3 +18,15 @@ orw_stored *orw_safetensors_find(const orw_safetensors *file, const char *name) 
 size_t orw_stored_count(const orw_stored *t) {
     return (size_t)(t->end - t->begin) / t->type->size;
 }
+
+orw_status orw_stored_readable(const orw_safetensors *file, const orw_stored *t) {
+    if (t->type) return ORW_OK;
+    return REFUSE(file, "tensor %s: dtype %s found, expected F32, F16, BF16 or F64: quantised weights are not read",
+                  t->name, t->dtype);
+}
+
+bool orw_same_layer(const char *given, const char *name, size_t length) {
+    for (size_t i = 0; i < length; i++)
+        if (given[i] != name[i] && !(given[i] == '_' && name[i] == '.')) return false;
+    return given[length] == '\0';
+}

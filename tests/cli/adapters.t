@@ -112,7 +112,8 @@ if [ -r "$given/lora.safetensors" ]; then
     is "$status" 0 "they are written: $err"
     run "$orw" import back.safetensors again.h5 --base base.h5
     is "$(digest again.h5)" "$(digest adapted.h5)" "and read: the same model"
-    tail -c 47104 back.safetensors > a.end
+    "$orw" export-weights again.h5 whole.safetensors > /dev/null # ends with the adapters as they were trained
+    tail -c 47104 whole.safetensors > a.end
     tail -c 47104 "$given/lora.safetensors" > b.end
     [ -s a.end ] && cmp -s a.end b.end
     report $? "the data are PyTorch's, bit for bit"

@@ -47,7 +47,9 @@ static void check_files(const orw_network *base, float *base_values, const orw_n
        orw_error_text());
     if (!network) return;
     velocity(network, tape, loaded, again);
-    ok(memcmp(v, again, sizeof v) == 0, "the network computes the same bits");
+    float worst = 0;
+    for (int i = 0; i < NUMBERS; i++) worst = fmaxf(worst, fabsf(v[i] - again[i]));
+    ok(worst < 2e-6f, "the network computes the same but for the rounding of 5/3 B: %g", worst);
     ok(orw_network_adapter_rank(network) == 3, "with the same rank");
     free(loaded);
     orw_network_destroy(&network);

@@ -13,6 +13,6 @@ for alpha in 4 6; do
     is "$status" 0 "they go out in PEFT's names: $err"
     "$orw" export-weights lora-$alpha.h5 lora-$alpha.safetensors --adapters > /dev/null
 done
-their adapted . sd35 6 back-6 -- adapted . sd35 4 back-4 lora-4.safetensors
+their adapted . sd35 6 back-6 lora-6.safetensors -- adapted . sd35 4 back-4 lora-4.safetensors
 report $? "PEFT and diffusers load them and compute the same"
 done_testing
