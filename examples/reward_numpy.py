@@ -3,7 +3,7 @@
 
     orw reward command:examples/reward_numpy.py --dataset mnist:test
 
-The protocol is in docs/reward-protocol.md; change only what is in reward()."""
+The protocol is in docs/rewards.md; change only what is in reward()."""
 import os
 import struct
 import sys
