@@ -16,6 +16,8 @@ orw_status orw_text_read(const char *path, size_t most, char **text);
 /* The same of an open file, which may be a pipe; `path` names it in errors. */
 orw_status orw_text_read_stream(FILE *file, const char *path, size_t most, char **text);
 
+/* Bytes of the character that `text` begins with; 0 at its end, and where it is not UTF-8. */
+int orw_text_character(const char *text);
 /* Bytes of the blank that `text` begins with, 0 if it is none. No-break and zero-width spaces are blanks. */
 int orw_text_blank(const char *text);
 /* `text` without blanks at either end; in place. */
@@ -29,6 +31,21 @@ const char *orw_text_flaw(const char *text);
 /* A copy with letters and their accents composed (NFC), which Macs store apart; a text with a flaw, or of over 4 kB, as
  * it is. The caller frees; NULL: no memory. */
 char *orw_text_composed(const char *text);
+
+/* A table, row by row: for (orw_rows_begin(&row, text); orw_rows_next(&row);). Cells are parted by tabs, commas,
+ * semicolons or bars, whichever the text has; they point into it, without the quotes and blanks around them. Empty rows
+ * and empty cells at the end of a row do not count. A row of ORW_ROW_CELLS cells may have had more. */
+enum { ORW_ROW_CELLS = 4096 };
+typedef struct orw_rows {
+    char separator;
+    bool comment;    /* the row begins with # */
+    int line, count; /* where it begins, from 1; its cells */
+    char *cells[ORW_ROW_CELLS];
+    char *rest; /* private, as is `lines` */
+    int lines;
+} orw_rows;
+void orw_rows_begin(orw_rows *rows, char *text);
+bool orw_rows_next(orw_rows *rows);
 
 #ifdef __cplusplus
 }

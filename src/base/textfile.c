@@ -129,6 +129,12 @@ static int character(const char *text, int32_t *code) {
     return (int)utf8proc_iterate((const uint8_t *)text, (utf8proc_ssize_t)strnlen(text, 4), code);
 }
 
+int orw_text_character(const char *text) {
+    int32_t code;
+    const int length = character(text, &code);
+    return length > 0 ? length : 0;
+}
+
 int orw_text_blank(const char *text) {
     int32_t code;
     if ((uint8_t)*text < 0x80) return *text == ' ' || (*text >= '\t' && *text <= '\r');

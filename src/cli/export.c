@@ -51,7 +51,7 @@ static orw_status print_samples(const char *path, const char *name) {
     for (int i = 0; i < samples.count; i++) {
         printf("%d", i);
         for (int c = 0; c < COLUMNS; c++)
-            if (columns[c].of) printf("\t%.9g", (double)columns[c].of[i]);
+            if (columns[c].of) printf("\t%.9g", orw_cli_printable(columns[c].of[i]));
         printf("\n");
     }
     orw_samples_free(&samples);

@@ -5,6 +5,7 @@
 #include <sys/stat.h>
 
 #include "orw/store.h"
+#include "orw/textfile.h"
 #include "table.h"
 
 bool orw_cli_is_folder(const char *path) {
@@ -12,68 +13,57 @@ bool orw_cli_is_folder(const char *path) {
     return stat(path, &about) == 0 && S_ISDIR(about.st_mode);
 }
 
-/* FOLDER/NAME.tsv as text, without its last line break; caller frees. */
+/* FOLDER/NAME.tsv, or else NAME.csv, as text; caller frees. */
 static orw_status read_text(const char *folder, const char *name, char *file, size_t capacity, char **text) {
-    void *bytes = NULL;
-    size_t count = 0;
+    enum { most_bytes = 1 << 30 };
     if (strchr(name, '/') || (size_t)snprintf(file, capacity, "%s/%s.tsv", folder, name) >= capacity)
         return orw_error(ORW_ERR_INPUT, "%s: has no table '%s'", folder, name);
+    if (!orw_file_exists(file)) snprintf(file, capacity, "%s/%s.csv", folder, name);
     if (!orw_file_exists(file))
         return orw_error(ORW_ERR_INPUT, "%s: has no table '%s', expected it in %s.tsv, as `orw export` prints it",
                          folder, name, name);
-    ORW_CALL(orw_read_file(file, &bytes, &count));
-    *text = realloc(bytes, count + 1);
-    if (!*text) {
-        free(bytes);
-        return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", file);
-    }
-    (*text)[count] = '\0';
-    const size_t length = strlen(*text);
-    if (length < count) {
-        free(*text);
-        return orw_error(ORW_ERR_INPUT, "%s: holds a zero byte, expected text", file);
-    }
-    if (length && (*text)[length - 1] == '\n') (*text)[length - 1] = '\0';
-    return ORW_OK;
+    return orw_text_read(file, most_bytes, text);
 }
 
-static int cells_of(const char *line) {
-    int count = 1;
-    for (; *line; line++) count += *line == '\t';
-    return count;
+static bool is_number(const char *cell, double *value) {
+    char *end;
+    *value = strtod(cell, &end);
+    return end > cell && !*end;
 }
 
-static orw_status parse_row(const char *file, char *line, cli_table *table) {
-    int found = cells_of(line);
-    if (found != table->columns)
+static orw_status parse_row(const char *file, const orw_rows *row, cli_table *table) {
+    if (row->count != table->columns)
         return orw_error(ORW_ERR_INPUT, "%s: row %lld has %d numbers, expected %d", file, (long long)table->rows + 1,
-                         found, table->columns);
+                         row->count, table->columns);
     for (int c = 0; c < table->columns; c++) {
-        char *cell = strsep(&line, "\t"), *end;
-        table->values[table->rows * table->columns + c] = strtod(cell, &end);
-        if (end == cell || *end)
-            return orw_error(ORW_ERR_INPUT, "%s: row %lld: found '%.40s', expected a number", file,
-                             (long long)table->rows + 1, cell);
+        double value;
+        if (!is_number(row->cells[c], &value))
+            return orw_error(ORW_ERR_INPUT, "%s: row %lld: found '%.40s', expected a number%s", file,
+                             (long long)table->rows + 1, row->cells[c],
+                             strchr(row->cells[c], ',') ? " with a decimal point and without commas" : "");
+        table->values[table->rows * table->columns + c] = value;
     }
     table->rows++;
     return ORW_OK;
 }
 
 static orw_status parse_table(const char *file, char *text, cli_table *table) {
-    char *line = strsep(&text, "\n");
-    if (strncmp(line, "# ", 2) != 0)
-        return orw_error(ORW_ERR_INPUT, "%s: expected names of columns after '# ' in its first line", file);
-    line += 2;
-    int columns = cells_of(line), rows = 1;
-    for (const char *c = text; c && *c; c++) rows += *c == '\n';
-    table->names = calloc((size_t)columns, sizeof *table->names);
-    table->values = calloc((size_t)rows * (size_t)columns, sizeof *table->values);
+    const size_t most = strlen(text) / 2 + 1; /* numbers: each takes a digit and a separator */
+    double number;
+    orw_rows row;
+    orw_rows_begin(&row, text);
+    if (!orw_rows_next(&row) || !*row.cells[0] || is_number(row.cells[0], &number) || row.count == ORW_ROW_CELLS)
+        return orw_error(ORW_ERR_INPUT, "%s: expected names of columns in its first line, fewer than %d", file,
+                         ORW_ROW_CELLS);
+    row.cells[0] = orw_text_trim(row.cells[0] + (*row.cells[0] == '#'));
+    table->names = calloc((size_t)row.count, sizeof *table->names);
+    table->values = calloc(most, sizeof *table->values);
     if (!table->names || !table->values) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", file);
-    for (; table->columns < columns; table->columns++) {
-        table->names[table->columns] = strdup(strsep(&line, "\t"));
+    for (; table->columns < row.count; table->columns++) {
+        table->names[table->columns] = strdup(row.cells[table->columns]);
         if (!table->names[table->columns]) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", file);
     }
-    while ((line = strsep(&text, "\n"))) ORW_CALL(parse_row(file, line, table));
+    while (orw_rows_next(&row)) ORW_CALL(parse_row(file, &row, table));
     return ORW_OK;
 }
 
@@ -111,6 +101,7 @@ orw_status orw_cli_provenance(const char *path, orw_dictionary *into) {
     ORW_CALL(read_text(path, "provenance", file, sizeof file, &text));
     orw_status status = ORW_OK;
     for (char *at = text; status == ORW_OK && (line = strsep(&at, "\n"));) {
+        if (!line[strspn(line, " \t")]) continue;
         const char *key = strsep(&line, "\t");
         if (!line) {
             status = orw_error(ORW_ERR_INPUT, "%s: found '%.40s', expected a key, a tab and a value", file, key);

@@ -21,6 +21,8 @@ orw_status orw_cli_table_read(const char *path, const char *name, cli_table *tab
                                                                     &table->rows, &table->values);
     for (int c = 0; c < table->columns && status == ORW_OK; c++)
         status = orw_cli_table_name(path, "column", table->names[c]);
+    for (int64_t i = 0; status == ORW_OK && i < table->rows * table->columns; i++)
+        table->values[i] = orw_cli_printable(table->values[i]);
     if (status != ORW_OK) orw_cli_table_free(table);
     return status;
 }

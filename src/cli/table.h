@@ -3,6 +3,8 @@
 #ifndef ORW_CLI_TABLE_H
 #define ORW_CLI_TABLE_H
 
+#include <math.h>
+
 #include "cli.h"
 
 typedef struct cli_table {
@@ -12,6 +14,11 @@ typedef struct cli_table {
     int64_t rows;
     double *values; /* [rows, columns] */
 } cli_table;
+
+/* A value as it is printed: the sign that a processor gives a NaN would come out as -nan, which no reader expects. */
+static inline double orw_cli_printable(double value) {
+    return isnan(value) ? NAN : value;
+}
 
 /* A name that has a control character in it is refused: it would move what stands after it into another column or
  * line. `what`: "column" .. */

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "orw/data.h"
+#include "orw/textfile.h"
 
 orw_status orw_classes_tell(int count, const char *const *names, orw_dictionary *about) {
     enum { LONGEST = 60000 };
@@ -61,9 +62,18 @@ static bool stands_for(const char *one, const char *list) {
            strcmp(found + strlen(", sha256 "), digest) == 0;
 }
 
-/* Which lists have a digest in their place has changed: older files may differ in that alone. */
+static bool same_but_for_accents(const char *one, const char *other) {
+    char *a = orw_text_composed(one), *b = orw_text_composed(other);
+    const bool same = a && b && strcmp(a, b) == 0;
+    free(a);
+    free(b);
+    return same;
+}
+
+/* Older files may differ in which lists have a digest in their place, and in how accents are stored. */
 bool orw_classes_same(const char *one, const char *other) {
-    return strcmp(one, other) == 0 || stands_for(one, other) || stands_for(other, one);
+    return strcmp(one, other) == 0 || stands_for(one, other) || stands_for(other, one) ||
+           same_but_for_accents(one, other);
 }
 
 orw_status orw_classes_tell_of(const orw_dataset *dataset, orw_dictionary *about) {

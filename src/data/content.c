@@ -3,9 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/textfile.h"
 #include "sets.h"
-
-enum { most_classes = 256 };
 
 static size_t pixels_of(const orw_dataset *d) {
     return (size_t)d->height * (size_t)d->width * (size_t)d->channels;
@@ -36,7 +35,7 @@ static orw_status write_content(const orw_dataset *d, FILE *out) {
 static void tidy_name(char *name) {
     char *to = name;
     for (int length; *name; name += length ? length : 1) {
-        length = orw_utf8_character(name);
+        length = orw_text_character(name);
         memmove(to, name, (size_t)length);
         to += length;
     }
@@ -68,6 +67,28 @@ void orw_dataset_tell(const orw_dataset *dataset) {
             all ? (double)sum / (double)all : 0, classes, dataset->captions ? ", captions" : "", dataset->digest);
 }
 
+/* A file that has its full size from the start does not say how far its writer came: the rest is zeros, or another
+ * value throughout. */
+void orw_dataset_doubt_array(const orw_dataset *d) {
+    const size_t D = pixels_of(d);
+    const uint8_t last = d->pixels[(size_t)d->count * D - 1];
+    int blank = 0, first = 0;
+    bool at_end = true;
+    for (int i = d->count; i-- > 0 && D > 1;) {
+        const uint8_t *image = d->pixels + (size_t)i * D;
+        const bool even = memcmp(image, image + 1, D - 1) == 0;
+        at_end = at_end && even && *image == last;
+        if (!at_end && !(even && *image == 0)) continue;
+        blank++;
+        first = i;
+    }
+    if (blank)
+        orw_warn("%s: %d of %d images are blank, first image %d: was all of the array written?", d->name, blank,
+                 d->count, first);
+    if (d->channels == 1 && d->width == 3 && d->height > 8)
+        orw_warn("%s: taken for %d grey images, 3 pixels wide; one in colour is [1,H,W,3]", d->name, d->count);
+}
+
 /* ---------------------------------------------------------------- labels ---------------------------------------- */
 
 orw_status orw_dataset_label(orw_dataset *dataset, const char *from, const int64_t *labels) {
@@ -75,21 +96,13 @@ orw_status orw_dataset_label(orw_dataset *dataset, const char *from, const int64
     dataset->labels = malloc(count);
     if (!dataset->labels) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu labels", from, count);
     for (size_t i = 0; i < count; i++) {
-        if (labels[i] < 0 || labels[i] >= most_classes)
+        if (labels[i] < 0 || labels[i] >= ORW_MOST_CLASSES)
             return orw_error(ORW_ERR_INPUT, "%s: label %lld of image %zu, expected 0 to %d", from, (long long)labels[i],
-                             i, most_classes - 1);
+                             i, ORW_MOST_CLASSES - 1);
         dataset->labels[i] = (uint8_t)labels[i];
         if (labels[i] >= dataset->classes) dataset->classes = (int)labels[i] + 1;
     }
     return ORW_OK;
-}
-
-/* 0 to 255, without zeros in front; -1: anything else. */
-static int number_of(const char *text) {
-    size_t length = strspn(text, "0123456789");
-    if (length == 0 || length > 3 || text[length] || (text[0] == '0' && length > 1)) return -1;
-    int number = atoi(text);
-    return number < most_classes ? number : -1;
 }
 
 static int compare_texts(const void *a, const void *b) {
@@ -105,9 +118,9 @@ static int distinct(int count, const char **texts) {
 }
 
 static orw_status name_classes(orw_dataset *dataset, const char *from, int classes, const char *const *names) {
-    if (classes > most_classes)
+    if (classes > ORW_MOST_CLASSES)
         return orw_error(ORW_ERR_INPUT, "%s: %d classes, expected at most %d; captions.tsv takes more", from, classes,
-                         most_classes);
+                         ORW_MOST_CLASSES);
     dataset->nouns = calloc((size_t)classes, sizeof *dataset->nouns);
     if (!dataset->nouns) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d classes", from, classes);
     for (int c = 0; c < classes; c++) {
@@ -133,22 +146,15 @@ static orw_status number_texts(int count, char *const *texts, int *numbers, cons
     return ORW_OK;
 }
 
-orw_status orw_dataset_label_texts(orw_dataset *dataset, const char *from, char *const *texts) {
+orw_status orw_dataset_label_names(orw_dataset *dataset, const char *from, char *const *texts) {
     const int count = dataset->count;
     const char **names = NULL;
     int classes = 0, *numbers = malloc(((size_t)count + 1) * sizeof *numbers);
     int64_t *labels = malloc(((size_t)count + 1) * sizeof *labels);
-    bool all_numbers = true;
     orw_status status =
         numbers && labels ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d labels", from, count);
-    for (int i = 0; i < count && status == ORW_OK; i++) {
-        numbers[i] = number_of(texts[i]);
-        all_numbers = all_numbers && numbers[i] >= 0;
-    }
-    if (status == ORW_OK && !all_numbers) {
-        status = number_texts(count, texts, numbers, &names, &classes);
-        if (status == ORW_OK) status = name_classes(dataset, from, classes, names);
-    }
+    if (status == ORW_OK) status = number_texts(count, texts, numbers, &names, &classes);
+    if (status == ORW_OK) status = name_classes(dataset, from, classes, names);
     for (int i = 0; i < count && status == ORW_OK; i++) labels[i] = numbers[i];
     if (status == ORW_OK) status = orw_dataset_label(dataset, from, labels);
     free(labels);

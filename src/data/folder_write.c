@@ -28,10 +28,9 @@ static orw_status write_pictures(const char *folder, const orw_dataset *d) {
     return ORW_OK;
 }
 
-/* In quotes where it would be read as another text without them (texts.c). */
+/* In quotes where it would be read as another text without them (orw_rows_next). */
 static void write_line(FILE *out, int i, const char *text) {
-    const size_t length = strlen(text);
-    const bool quoted = length > 0 && (text[0] == '"' || text[0] == ' ' || text[length - 1] == ' ');
+    const bool quoted = text[0] == '"';
     fprintf(out, "%06d.png\t%s", i, quoted ? "\"" : "");
     for (const char *c = text; *c; c++) {
         if (quoted && *c == '"') fputc('"', out);

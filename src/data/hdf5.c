@@ -2,6 +2,7 @@
  * is followed, nothing is allocated that the file's size does not justify, no filter is used that would have to be
  * loaded, and a fault of the library is an error of the file (orw_guarded). */
 #include <hdf5.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -14,10 +15,13 @@ enum { most_rank = 4, longest_name = 256 };
 typedef struct array {
     const char *path, *name; /* name: "/images" */
     bool labels;
+    bool matlab;        /* its [H,W,N] or [H,W,C,N] stands in the file as [N,W,H] or [N,C,W,H] */
+    const char *format; /* what the file looks like; NULL: nothing known */
     size_t file_size;
     int rank;
-    hsize_t shape[most_rank];
-    void *data; /* uint8_t [shape], or int64_t with labels */
+    hsize_t shape[most_rank], chunk[most_rank]; /* as stored; chunk[0] is 0 where there are none */
+    hsize_t count, height, width, channels;
+    void *data; /* uint8_t [shape], or double with labels */
     hid_t access, file, set, space, type;
 } array;
 
@@ -77,8 +81,8 @@ static bool is_believed(const array *a, int rank, const hsize_t *shape, size_t s
     return true;
 }
 
-static orw_status check_storage(const array *a, size_t size) {
-    hsize_t chunk[most_rank];
+static orw_status check_storage(array *a, size_t size) {
+    hsize_t *chunk = a->chunk;
     hid_t creation = H5Dget_create_plist(a->set);
     if (creation < 0) return refuse(a, "cannot be read", "an array");
     const char *refused = storage_refused(creation);
@@ -90,6 +94,22 @@ static orw_status check_storage(const array *a, size_t size) {
     return good ? ORW_OK : refuse(a, "has larger chunks than its file can hold", "chunks within the array");
 }
 
+/* HDF5 hands out zeros for what has no place in the file yet. */
+static orw_status check_written(const array *a) {
+    if (H5Dget_storage_size(a->set) == 0) return refuse(a, "was made but never written", "its data");
+#if H5_VERSION_GE(1, 10, 5)
+    hsize_t written = 0, all = 1;
+    if (!a->chunk[0]) return ORW_OK;
+    for (int d = 0; d < a->rank; d++) all *= (a->shape[d] + a->chunk[d] - 1) / a->chunk[d];
+    if (H5Dget_num_chunks(a->set, a->space, &written) >= 0 && written < all)
+        return orw_error(
+            ORW_ERR_INPUT,
+            "%s: %s is written only in part, %llu of its %llu chunks, expected all: was its writer stopped?", a->path,
+            a->name, (unsigned long long)written, (unsigned long long)all);
+#endif
+    return ORW_OK;
+}
+
 /* ---------------------------------------------------------------- what it is ------------------------------------ */
 
 static orw_status check_shape(array *a) {
@@ -97,35 +117,48 @@ static orw_status check_shape(array *a) {
     a->rank = H5Sget_simple_extent_type(a->space) == H5S_SIMPLE ? H5Sget_simple_extent_ndims(a->space) : -1;
     bool good = a->rank >= 1 && a->rank <= most_rank && H5Sget_simple_extent_dims(a->space, a->shape, NULL) >= 0;
     if (a->labels) {
-        good = good && a->rank == 1 && n[0] >= 1 && n[0] <= ORW_MOST_IMAGES;
+        good = good && (a->rank == 1 || (a->rank == 2 && (n[0] == 1 || n[1] == 1)));
+        a->count = a->rank == 2 ? n[0] * n[1] : n[0];
+        good = good && a->count >= 1 && a->count <= ORW_MOST_IMAGES;
         return good ? ORW_OK : refuse(a, "has another shape", "one label per image, [N]");
     }
-    good = good && a->rank >= 3 && n[0] >= 1 && n[0] <= ORW_MOST_IMAGES && n[1] >= 1 && n[1] <= ORW_LONGEST_SIDE &&
-           n[2] >= 1 && n[2] <= ORW_LONGEST_SIDE && (a->rank == 3 || n[3] == 1 || n[3] == 3);
-    return good ? ORW_OK : refuse(a, "has another shape", "[N,H,W] or [N,H,W,C] with 1 or 3 channels last");
+    const bool four = a->rank == 4;
+    a->count = n[0];
+    a->height = a->matlab ? n[2 + four] : n[1];
+    a->width = a->matlab ? n[1 + four] : n[2];
+    a->channels = !four ? 1 : a->matlab ? n[1] : n[3];
+    good = good && a->rank >= 3 && a->count >= 1 && a->count <= ORW_MOST_IMAGES && a->height >= 1 &&
+           a->height <= ORW_LONGEST_SIDE && a->width >= 1 && a->width <= ORW_LONGEST_SIDE &&
+           (a->channels == 1 || a->channels == 3);
+    if (good) return ORW_OK;
+    return refuse(a, "has another shape",
+                  a->matlab ? "[H,W,N] or [H,W,C,N] in MATLAB, with 1 or 3 channels"
+                            : "[N,H,W] or [N,H,W,C] with 1 or 3 channels last");
 }
 
 static orw_status check_type(const array *a) {
     const bool integer = H5Tget_class(a->type) == H5T_INTEGER;
-    const size_t size = integer ? H5Tget_size(a->type) : 0;
-    if (a->labels) return integer && size <= 8 ? ORW_OK : refuse(a, "is of another type", "integers");
+    const size_t size = H5Tget_size(a->type);
+    const bool real = H5Tequal(a->type, H5T_IEEE_F64LE) > 0 || H5Tequal(a->type, H5T_IEEE_F32LE) > 0;
+    if (a->labels) return real || (integer && size <= 8) ? ORW_OK : refuse(a, "is of another type", "integers");
     if (integer && size == 1 && H5Tget_sign(a->type) == H5T_SGN_NONE && H5Tget_precision(a->type) == 8) return ORW_OK;
     return refuse(a, "is of another type", "uint8, 0 to 255");
 }
 
 static orw_status read_array(array *a) {
-    const size_t size = a->labels ? sizeof(int64_t) : 1;
+    const size_t size = a->labels ? sizeof(double) : 1;
     ORW_CALL(check_type(a));
     ORW_CALL(check_shape(a));
     ORW_CALL(check_storage(a, H5Tget_size(a->type)));
     if (!is_believed(a, a->rank, a->shape, size))
         return refuse(a, "is larger than what is read, or claims more than its file can hold",
                       "at most 2 GiB, and beyond 64 MiB at most a hundred times the file's size");
+    ORW_CALL(check_written(a));
     size_t bytes = size;
     for (int d = 0; d < a->rank; d++) bytes *= (size_t)a->shape[d];
     a->data = malloc(bytes);
     if (!a->data) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu bytes", a->path, bytes);
-    if (H5Dread(a->set, a->labels ? H5T_NATIVE_INT64 : H5T_NATIVE_UINT8, H5S_ALL, H5S_ALL, H5P_DEFAULT, a->data) >= 0)
+    if (H5Dread(a->set, a->labels ? H5T_NATIVE_DOUBLE : H5T_NATIVE_UINT8, H5S_ALL, H5S_ALL, H5P_DEFAULT, a->data) >= 0)
         return ORW_OK;
     return refuse(a, "cannot be read", "an undamaged array");
 }
@@ -136,7 +169,11 @@ static orw_status look(void *context) {
     if (a->access < 0 || H5Pset_fclose_degree(a->access, H5F_CLOSE_STRONG) < 0)
         return orw_error(ORW_ERR_SYSTEM, "%s: HDF5 refuses to work", a->path);
     a->file = H5Fopen(a->path, H5F_ACC_RDONLY, a->access);
-    if (a->file < 0) return orw_error(ORW_ERR_INPUT, "%s: cannot be read as HDF5", a->path);
+    if (a->file < 0 && a->format && H5Fis_hdf5(a->path) <= 0)
+        return orw_error(ORW_ERR_INPUT, "%s: cannot be read as HDF5: it is %s", a->path, a->format);
+    if (a->file < 0)
+        return orw_error(ORW_ERR_INPUT, "%s: cannot be read as HDF5: is it cut off, or still open in its writer?",
+                         a->path);
     ORW_CALL(check_links(a));
     a->set = H5Oopen(a->file, a->name, H5P_DEFAULT);
     if (a->set < 0)
@@ -146,6 +183,7 @@ static orw_status look(void *context) {
     a->space = H5Dget_space(a->set);
     a->type = H5Dget_type(a->set);
     if (a->space < 0 || a->type < 0) return refuse(a, "cannot be read", "an array");
+    a->matlab = H5Aexists(a->set, "MATLAB_class") > 0;
     return read_array(a);
 }
 
@@ -162,6 +200,7 @@ static orw_status read_set(array *a) {
     FILE *file = orw_open_plain(a->path);
     if (!file) return ORW_ERR_INPUT;
     const bool known = fstat(fileno(file), &about) == 0;
+    a->format = orw_format_of(file);
     fclose(file);
     if (!known) return orw_error(ORW_ERR_INPUT, "%s: cannot be examined", a->path);
     a->file_size = (size_t)about.st_size;
@@ -175,26 +214,59 @@ static orw_status read_set(array *a) {
 
 /* ---------------------------------------------------------------- the data set ---------------------------------- */
 
+/* Each image from [C,W,H] to [H,W,C]. */
+static orw_status reverse_axes(const array *a) {
+    const size_t H = a->height, W = a->width, C = a->channels;
+    uint8_t *stored = malloc(H * W * C), *to = a->data;
+    if (!stored) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for an image", a->path);
+    for (size_t i = 0; i < a->count; i++) {
+        memcpy(stored, to, H * W * C);
+        for (size_t y = 0; y < H; y++)
+            for (size_t x = 0; x < W; x++)
+                for (size_t c = 0; c < C; c++) *to++ = stored[(c * W + x) * H + y];
+    }
+    free(stored);
+    if (a->rank == 3 && a->count == W && H != W)
+        orw_warn("%s: %s is taken as MATLAB's [H,W,N], %zu images of %zux%zu; of [N,H,W] save permute(X, [2 3 1])",
+                 a->path, a->name, W, H, W);
+    return ORW_OK;
+}
+
 static orw_status take_images(const char *path, const char *name, orw_dataset *dataset) {
     array a = {.path = path, .name = name};
     const char *slash = strrchr(path, '/');
     snprintf(dataset->name, sizeof dataset->name, "hdf5:%s:%s", slash ? slash + 1 : path, name);
     orw_status status = read_set(&a);
     dataset->pixels = a.data;
-    dataset->count = (int)a.shape[0];
-    dataset->height = (int)a.shape[1];
-    dataset->width = (int)a.shape[2];
-    dataset->channels = a.rank == 4 ? (int)a.shape[3] : 1;
+    dataset->count = (int)a.count;
+    dataset->height = (int)a.height;
+    dataset->width = (int)a.width;
+    dataset->channels = (int)a.channels;
+    return status == ORW_OK && a.matlab ? reverse_axes(&a) : status;
+}
+
+/* Every number is a real in MATLAB and R unless it is told otherwise. */
+static orw_status label_by_reals(const array *a, orw_dataset *dataset) {
+    const double *reals = a->data;
+    for (int i = 0; i < dataset->count; i++)
+        if (reals[i] != floor(reals[i]) || fabs(reals[i]) > 1e15)
+            return orw_error(ORW_ERR_INPUT, "%s: label %g of image %d, expected a whole number from 0 to %d", a->path,
+                             reals[i], i, ORW_MOST_CLASSES - 1);
+    int64_t *labels = malloc((size_t)a->count * sizeof *labels);
+    if (!labels) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for labels", a->path);
+    for (int i = 0; i < dataset->count; i++) labels[i] = (int64_t)reals[i];
+    const orw_status status = orw_dataset_label(dataset, a->path, labels);
+    free(labels);
     return status;
 }
 
 static orw_status take_labels(const char *path, const char *name, orw_dataset *dataset) {
     array a = {.path = path, .name = name, .labels = true};
     orw_status status = read_set(&a);
-    if (status == ORW_OK && a.shape[0] != (hsize_t)dataset->count)
+    if (status == ORW_OK && a.count != (hsize_t)dataset->count)
         status = orw_error(ORW_ERR_INPUT, "%s: %s has %llu labels, expected one per image, %d", path, name,
-                           (unsigned long long)a.shape[0], dataset->count);
-    if (status == ORW_OK) status = orw_dataset_label(dataset, path, a.data);
+                           (unsigned long long)a.count, dataset->count);
+    if (status == ORW_OK) status = label_by_reals(&a, dataset);
     free(a.data);
     return status;
 }
@@ -226,6 +298,7 @@ static orw_status open_file(const char *name, const char *rest, const orw_datase
     if (status == ORW_OK) status = take_images(path, set, *dataset);
     if (status == ORW_OK && labels) status = take_labels(path, labels, *dataset);
     if (status == ORW_OK) status = orw_dataset_seal(*dataset);
+    if (status == ORW_OK) orw_dataset_doubt_array(*dataset);
     free(path);
     if (status != ORW_OK) orw_dataset_destroy(dataset);
     return status;

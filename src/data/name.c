@@ -34,6 +34,7 @@ orw_status orw_dataset_open_pair(const char *name, const char *rest,
     orw_status status = two_files(name, rest, &images, &labels);
     if (status == ORW_OK) status = load(images, labels, dataset);
     if (status == ORW_OK) status = orw_dataset_seal(*dataset);
+    if (status == ORW_OK) orw_dataset_doubt_array(*dataset);
     free(images);
     free(labels);
     return status;

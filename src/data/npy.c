@@ -1,19 +1,17 @@
 /* npy.c - arrays as NumPy saves them (its format 1.0 to 3.0): a magic number, the header's length, a Python dictionary
  * of three entries, then the array. Nothing of Python is evaluated: the dictionary's few forms are read here. */
 #include <errno.h>
-#include <fcntl.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
-#include <unistd.h>
 
-#include "sets.h"
+#include "npy.h"
 
 enum { magic_bytes = 8, longest_header = 1 << 16, most_dimensions = 8 };
 
 typedef struct array {
     const char *path;
-    char type[8]; /* "|u1" */
+    long long size, start; /* bytes of the file, and of what stands before the array */
+    char type[8];          /* "|u1" */
     bool fortran;
     int rank;
     int64_t shape[most_dimensions];
@@ -101,6 +99,7 @@ static orw_status read_header(FILE *file, array *a) {
     if (fread(header, 1, length, file) != length)
         return orw_error(ORW_ERR_INPUT, "%s: ends in its header (the file is truncated)", path);
     header[length] = '\0';
+    a->start = magic_bytes + size + (long long)length;
     if (strlen(header) == length && parse(header, a)) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "%s: its header is not NumPy's dictionary of descr, fortran_order and shape", path);
 }
@@ -109,7 +108,6 @@ static orw_status read_header(FILE *file, array *a) {
 
 /* All of it, which the file's size bears out before anything is allocated. */
 static orw_status read_rest(FILE *file, const array *a, size_t size, void **data) {
-    struct stat about;
     size_t bytes = size;
     for (int d = 0; d < a->rank; d++) {
         if (a->shape[d] < 1 || (uint64_t)a->shape[d] > ORW_MOST_BYTES / bytes)
@@ -118,13 +116,10 @@ static orw_status read_rest(FILE *file, const array *a, size_t size, void **data
                              (long long)a->shape[d], ORW_MOST_BYTES);
         bytes *= (size_t)a->shape[d];
     }
-    const long at = ftell(file);
-    if (at < 0 || fstat(fileno(file), &about) != 0)
-        return orw_error(ORW_ERR_INPUT, "%s: cannot be read: %s", a->path, strerror(errno));
-    const long long expected = (long long)at + (long long)bytes;
-    if (about.st_size != expected)
-        return orw_error(ORW_ERR_INPUT, "%s: %lld bytes, expected %lld, as its header says", a->path,
-                         (long long)about.st_size, expected);
+    const long long expected = a->start + (long long)bytes;
+    if (a->size != expected)
+        return orw_error(ORW_ERR_INPUT, "%s: %lld bytes, expected %lld, as its header says", a->path, a->size,
+                         expected);
     *data = malloc(bytes);
     if (!*data) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu bytes", a->path, bytes);
     if (fread(*data, 1, bytes, file) == bytes) return ORW_OK;
@@ -174,7 +169,7 @@ static orw_status read_labels(FILE *file, array *a, orw_dataset *dataset) {
     if (!size)
         return orw_error(ORW_ERR_INPUT, "%s: labels of type %s, expected |u1, <i4 or <i8 (uint8, int32, int64)",
                          a->path, a->type);
-    if (a->rank != 1 || a->shape[0] != dataset->count)
+    if ((a->rank != 1 && !(a->rank == 2 && a->shape[1] == 1)) || a->shape[0] != dataset->count)
         return orw_error(ORW_ERR_INPUT, "%s: %lld labels in %d dimensions, expected one per image, %d", a->path,
                          a->rank ? (long long)a->shape[0] : 1, a->rank, dataset->count);
     orw_status status = read_rest(file, a, size, &data);
@@ -192,32 +187,10 @@ static orw_status read_labels(FILE *file, array *a, orw_dataset *dataset) {
     return status;
 }
 
-static orw_status read_file(const char *path, orw_status (*read)(FILE *, array *, orw_dataset *),
-                            orw_dataset *dataset) {
-    array a = {.path = path};
-    FILE *file = orw_open_plain(path);
-    if (!file) return ORW_ERR_INPUT;
-    orw_status status = read(file, &a, dataset);
-    fclose(file);
-    return status;
+orw_status orw_npy_read(FILE *file, const char *path, long long size, bool labels, orw_dataset *dataset) {
+    array a = {.path = path, .size = size};
+    return (labels ? read_labels : read_images)(file, &a, dataset);
 }
-
-static orw_status load(const char *images, const char *labels, orw_dataset **dataset) {
-    const char *slash = strrchr(images, '/');
-    *dataset = calloc(1, sizeof **dataset);
-    if (!*dataset) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", images);
-    snprintf((*dataset)->name, sizeof(*dataset)->name, "npy:%s", slash ? slash + 1 : images);
-    ORW_CALL(read_file(images, read_images, *dataset));
-    return labels ? read_file(labels, read_labels, *dataset) : ORW_OK;
-}
-
-static orw_status open_arrays(const char *name, const char *rest, const orw_dataset_options *options,
-                              orw_dataset **dataset) {
-    (void)options;
-    return orw_dataset_open_pair(name, rest, load, dataset);
-}
-
-const orw_dataset_kind orw_dataset_npy = {"npy", "npy:IMAGES[,LABELS]", open_arrays, NULL};
 
 /* ---------------------------------------------------------------- writing --------------------------------------- */
 

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/textfile.h"
 #include "scene.h"
-#include "sets.h"
 
 enum { most_words = 48, longest_prompt = 256, longest_phrase = 64, most_prompts = 1 << 16 };
 
@@ -49,7 +49,7 @@ typedef struct prompt {
 static orw_status check_text(const char *text) {
     size_t length = strlen(text);
     for (size_t i = 0; i < length;) {
-        int bytes = orw_utf8_character(text + i);
+        int bytes = orw_text_character(text + i);
         if (bytes == 0)
             return orw_error(ORW_ERR_INPUT, "a prompt whose byte %zu (0x%02x) is not UTF-8", i + 1,
                              (unsigned)(unsigned char)text[i]);
@@ -73,10 +73,19 @@ static char plain(char c) {
     return c && strchr(".,;:!?\"-_", c) ? ' ' : (char)tolower((unsigned char)c);
 }
 
+/* Pasted blanks, and the dashes and quotes of word processors (U+2010 to U+201F), stand between words, too. */
+static void blank_typography(char *text) {
+    for (; *text; text++) {
+        const bool sign = strncmp(text, "\xe2\x80", 2) == 0 && ((unsigned char)text[2] & 0xf0) == 0x90;
+        memset(text, ' ', sign ? 3 : (size_t)orw_text_blank(text));
+    }
+}
+
 static orw_status split(const char *text, prompt *p) {
     ORW_CALL(check_text(text));
     snprintf(p->text, sizeof p->text, "%s", text);
     snprintf(p->shown, sizeof p->shown, "%s", text);
+    blank_typography(p->text);
     for (char *c = p->text; *c; c++) *c = plain(*c);
     char *rest = p->text;
     for (char *word; (word = strsep(&rest, " \t"));) {
@@ -275,31 +284,13 @@ static orw_status add_prompt(const orw_sprites *sprites, int nouns, const char *
     return ORW_OK;
 }
 
-/* The next line without its end; *more: there was one. A byte 0 would hide what follows it. */
-static orw_status read_line(FILE *file, const char *path, int line, char text[longest_prompt], bool *more) {
-    int length = 0, byte;
-    while ((byte = getc(file)) != EOF && byte != '\n') {
-        if (byte == 0) return orw_error(ORW_ERR_INPUT, "%s:%d: byte %d is 0, expected text", path, line, length + 1);
-        if (length == longest_prompt - 1)
-            return orw_error(ORW_ERR_INPUT, "%s:%d: expected a line of at most %d bytes", path, line,
-                             longest_prompt - 1);
-        text[length++] = (char)byte;
-    }
-    *more = byte != EOF || length > 0;
-    if (length > 0 && text[length - 1] == '\r') length--;
-    text[length] = '\0';
-    return ferror(file) ? orw_error(ORW_ERR_INPUT, "%s: cannot be read: %s", path, strerror(errno)) : ORW_OK;
-}
-
-static orw_status read_lines(const orw_sprites *sprites, int nouns, const char *path, FILE *file, int *count,
+static orw_status read_lines(const orw_sprites *sprites, int nouns, const char *path, char *text, int *count,
                              orw_caption **captions) {
-    char text[longest_prompt];
-    bool more = true;
-    for (int line = 1; more; line++) {
-        ORW_CALL(read_line(file, path, line, text, &more));
-        const char *start = line == 1 && strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
-        start += strspn(start, " \t");
-        if (*start && *start != '#') ORW_CALL(add_prompt(sprites, nouns, path, line, start, count, captions));
+    for (int line = 1; text; line++) {
+        const char *start = orw_text_trim(strsep(&text, "\n"));
+        const char first = start[strspn(start, "\",;")]; /* spreadsheets quote comments, and fill empty rows */
+        const bool header = *count == 0 && (strcasecmp(start, "prompt") == 0 || strcasecmp(start, "prompts") == 0);
+        if (first && first != '#' && !header) ORW_CALL(add_prompt(sprites, nouns, path, line, start, count, captions));
     }
     return *count ? ORW_OK : orw_error(ORW_ERR_INPUT, "%s: no prompts, expected one per line", path);
 }
@@ -310,8 +301,11 @@ orw_status orw_prompts_read(const orw_sprites *sprites, int nouns, const char *p
     *captions = NULL;
     FILE *file = fopen(path, "rb");
     if (!file) return orw_error(ORW_ERR_INPUT, "%s: cannot be opened: %s", path, strerror(errno));
-    orw_status status = read_lines(sprites, nouns, path, file, count, captions);
+    char *text;
+    orw_status status = orw_text_read_stream(file, path, (size_t)2 * most_prompts * longest_prompt, &text);
     fclose(file);
+    if (status == ORW_OK) status = read_lines(sprites, nouns, path, text, count, captions);
+    free(text);
     if (status != ORW_OK) {
         free(*captions);
         *captions = NULL;

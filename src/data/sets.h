@@ -46,11 +46,12 @@ orw_status orw_dataset_open_pair(const char *name, const char *rest,
 
 /* Of one label per image the data set's labels and classes; `from` names them in errors. */
 orw_status orw_dataset_label(orw_dataset *dataset, const char *from, const int64_t *labels);
-/* The same from texts: numbers, where all of them are from 0 to 255, else names of classes, numbered in the order of
- * their bytes. */
-orw_status orw_dataset_label_texts(orw_dataset *dataset, const char *from, char *const *texts);
+/* The same from names of classes, which are numbered in the order of their bytes. */
+orw_status orw_dataset_label_names(orw_dataset *dataset, const char *from, char *const *texts);
+/* Warns of an array that looks half written, or like a single picture. */
+void orw_dataset_doubt_array(const orw_dataset *dataset);
 
-enum { ORW_LONGEST_SIDE = 8192, ORW_MOST_IMAGES = 1 << 24 };
+enum { ORW_LONGEST_SIDE = 8192, ORW_MOST_IMAGES = 1 << 24, ORW_MOST_CLASSES = 256 };
 static const size_t ORW_MOST_BYTES = (size_t)1 << 31;
 /* What a compressed file may be believed to hold: images shrink to a fifth, blank ones to a thousandth. Beyond this a
  * small file would ask for gigabytes of memory. */
@@ -68,22 +69,9 @@ static inline bool orw_is_believed(FILE *file, size_t bytes) {
  * they have then. */
 orw_status orw_pixels_reshape(const orw_dataset_options *options, int count, int *height, int *width, int *channels,
                               uint8_t **pixels);
-/* Any picture file as pixels [H,W,3] on white; what its first bytes are decides, not its name. The caller frees. */
-orw_status orw_picture_read(const char *path, int *height, int *width, uint8_t **pixels);
 /* As orw_png_write, to a name that nobody waits for: neither renamed nor synced. */
 orw_status orw_png_put(const char *path, int height, int width, int channels, const uint8_t *pixels);
-/* Length in bytes of the UTF-8 character at `text`, 0 if there is none: overlong forms, surrogates and what lies beyond
- * Unicode are none (RFC 3629). */
-int orw_utf8_character(const char *text);
-/* Is `text` one line that may be shown, and sent to a reward: UTF-8 without control characters? */
-bool orw_text_is_line(const char *text);
-/* Is this, in a folder of pictures, the name of a file that orw_folder_texts reads? */
-bool orw_is_folder_text(const char *name);
-/* Labels and captions of dataset->count pictures of a folder, files[count] sorted by bytes; without a table of labels
- * the folders in it are classes, unless it is flat. */
-orw_status orw_folder_texts(const char *folder, bool flat, char *const *files, orw_dataset *dataset);
-/* DIR/NAME with "FILE TAB TEXT" lines as texts[count] in the order of files[count], which is sorted by bytes; every
- * file must have one. Caller frees. */
-orw_status orw_table_of_texts(const char *path, int count, char *const *files, char **texts);
+/* What an open file is, for "FILE: is ..", and rewinds it. NULL: a PNG or JPEG file, or nothing known. */
+const char *orw_format_of(FILE *file);
 
 #endif

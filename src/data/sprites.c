@@ -1,11 +1,11 @@
 /* sprites.c - the library of sprites: a table of names, a picture per name and style, and cubes drawn by code. */
 #include "orw/scene.h"
 
-#include <errno.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/textfile.h"
 #include "scene.h"
 
 const char *const orw_style_names[ORW_STYLES] = {"google", "twitter"};
@@ -77,7 +77,6 @@ static orw_status read_picture(const char *path, float *pixels, char sum[ORW_SHA
 
 typedef struct table {
     const char *directory, *path;
-    FILE *file;
     char *text; /* names and sums of all files, whose digest is the library's */
     size_t length, capacity;
 } table;
@@ -106,10 +105,10 @@ static bool is_noun(const char *word) {
 }
 
 /* One more noun from a line of the table: its name, its code point, a file per style. */
-static orw_status add_noun(table *t, int line, char *text, orw_sprites *sprites) {
-    char *field[2 + ORW_STYLES], *rest = text, path[longest_path], sum[ORW_SHA256_TEXT];
-    for (int f = 0; f < 2 + ORW_STYLES; f++) field[f] = rest ? strsep(&rest, "\t") : NULL;
-    if (!field[1 + ORW_STYLES] || rest || !*field[1 + ORW_STYLES] || !is_noun(field[0]))
+static orw_status add_noun(table *t, const orw_rows *row, orw_sprites *sprites) {
+    char *const *field = row->cells, path[longest_path], sum[ORW_SHA256_TEXT];
+    const int line = row->line;
+    if (row->count != 2 + ORW_STYLES || !is_noun(field[0]))
         return orw_error(ORW_ERR_INPUT,
                          "%s:%d: expected a noun in small letters, a code point and %d files, separated by tabs",
                          t->path, line, ORW_STYLES);
@@ -135,17 +134,10 @@ static orw_status add_noun(table *t, int line, char *text, orw_sprites *sprites)
     return ORW_OK;
 }
 
-static orw_status read_table(table *t, orw_sprites *sprites) {
-    char text[longest_line];
-    for (int line = 1; fgets(text, sizeof text, t->file); line++) {
-        size_t length = strlen(text);
-        if (length == 0 || text[length - 1] != '\n')
-            return orw_error(ORW_ERR_INPUT, "%s:%d: expected a line of at most %d bytes, with its end", t->path, line,
-                             longest_line - 2);
-        text[length - 1] = '\0';
-        if (*text && *text != '#') ORW_CALL(add_noun(t, line, text, sprites));
-    }
-    if (ferror(t->file)) return orw_error(ORW_ERR_INPUT, "%s: cannot be read: %s", t->path, strerror(errno));
+static orw_status read_table(table *t, char *text, orw_sprites *sprites) {
+    orw_rows row;
+    for (orw_rows_begin(&row, text); orw_rows_next(&row);)
+        if (*row.cells[0] != '#') ORW_CALL(add_noun(t, &row, sprites));
     if (sprites->nouns < 2)
         return orw_error(ORW_ERR_INPUT, "%s: %d nouns, expected at least 2", t->path, sprites->nouns);
     return orw_sha256_bytes(t->text, t->length, sprites->digest);
@@ -169,7 +161,7 @@ static void find(char directory[longest_directory]) {
 }
 
 orw_status orw_sprites_load(const char *directory, orw_sprites **sprites) {
-    char found[longest_directory], path[longest_path];
+    char found[longest_directory], path[longest_path], *text = NULL;
     if (!directory || !*directory)
         find(found);
     else
@@ -182,11 +174,10 @@ orw_status orw_sprites_load(const char *directory, orw_sprites **sprites) {
     (*sprites)->cubes = calloc((size_t)ORW_COLOURS * texels * 4, sizeof *(*sprites)->cubes);
     if (!(*sprites)->cubes) ORW_TRY(status, orw_error(ORW_ERR_SYSTEM, "%s: no memory for cubes", path), done);
     for (int c = 0; c < ORW_COLOURS; c++) draw_cube(shades[c], (*sprites)->cubes + (size_t)c * texels * 4);
-    t.file = fopen(path, "rb");
-    if (!t.file) ORW_TRY(status, orw_error(ORW_ERR_INPUT, "%s: cannot be opened: %s", path, strerror(errno)), done);
-    status = read_table(&t, *sprites);
+    ORW_TRY(status, orw_text_read(path, (size_t)most_nouns * longest_line, &text), done);
+    status = read_table(&t, text, *sprites);
 done:
-    if (t.file) fclose(t.file);
+    free(text);
     free(t.text);
     if (status != ORW_OK) orw_sprites_destroy(sprites);
     return status;

@@ -1,119 +1,85 @@
-/* texts.c - labels.tsv and captions.tsv of a folder: a line per file, "FILE TAB TEXT", # in front of a comment; read as
- * spreadsheets save them, too. */
-#include <ctype.h>
-#include <errno.h>
+/* texts.c - what may be the label or caption of a picture, and metadata.jsonl, which has an object for each. */
+#include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
-#include "sets.h"
+#include "folder.h"
 
 enum { longest_text = 1000 };
-static const off_t most_bytes = 64 << 20;
 
-int orw_utf8_character(const char *text) {
-    const unsigned char *byte = (const unsigned char *)text;
-    const int length = byte[0] < 0x80 ? 1 : byte[0] < 0xc2 ? 0 : byte[0] < 0xe0 ? 2 : byte[0] < 0xf0 ? 3 : 4;
-    if (byte[0] > 0xf4) return 0;
-    for (int i = 1; i < length; i++)
-        if ((byte[i] & 0xc0) != 0x80) return 0;
-    if ((byte[0] == 0xe0 && byte[1] < 0xa0) || (byte[0] == 0xed && byte[1] > 0x9f) ||
-        (byte[0] == 0xf0 && byte[1] < 0x90) || (byte[0] == 0xf4 && byte[1] > 0x8f))
-        return 0;
-    return length;
-}
-
-bool orw_text_is_line(const char *text) {
-    for (int length; *text; text += length) {
-        const unsigned char first = (unsigned char)text[0];
-        length = orw_utf8_character(text);
-        if (length == 0 || first < 0x20 || first == 0x7f) return false;
-        if (first == 0xc2 && (unsigned char)text[1] < 0xa0) return false; /* U+0080 to U+009F steer terminals, too */
+static char *one_line(char *text) {
+    char *to = text;
+    for (char *rest = text; rest;) {
+        const char *line = orw_text_trim(strsep(&rest, "\n\r\t"));
+        const size_t length = strlen(line);
+        if (length && to > text) *to++ = ' ';
+        memmove(to, line, length);
+        to += length;
     }
-    return true;
+    *to = '\0';
+    return text;
 }
 
-typedef struct table {
-    const char *path;
-    int count;
-    char *const *files; /* [count], sorted */
-    char **texts;       /* [count] */
-    size_t line;
-} table;
-
-static int compare(const void *a, const void *b) {
-    return strcmp(*(const char *const *)a, *(const char *const *)b);
+orw_status orw_texts_put(orw_texts *t, int line, int picture, const char *name, char *text) {
+    const char *flaw = orw_text_flaw(picture < 0 ? name : one_line(text));
+    if (flaw) return orw_error(ORW_ERR_INPUT, "%s: line %d: %s", t->path, line, flaw);
+    if (picture < 0)
+        return orw_error(ORW_ERR_INPUT, "%s: line %d: '%.200s' is no PNG or JPEG file of the folder", t->path, line,
+                         name);
+    if (t->texts[picture])
+        return orw_error(ORW_ERR_INPUT, "%s: line %d: '%.200s' stands there twice", t->path, line, name);
+    t->texts[picture] = orw_text_composed(text);
+    if (!t->texts[picture]) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a line", t->path);
+    t->lines[picture] = line;
+    t->found++;
+    const size_t length = strlen(t->texts[picture]);
+    if (length >= 1 && length <= longest_text) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: line %d: '%.200s' has a text of %zu bytes, expected 1 to %d", t->path, line,
+                     name, length, longest_text);
 }
 
-/* A field without the blanks around it, and without the quotes in which spreadsheets put one with a comma or a quote in
- * it: "a ""big"" dog" is a "big" dog. Other quotes are text. In place. */
-static char *plain(char *field) {
-    field += strspn(field, " \t");
-    size_t length = strlen(field), to = 0;
-    while (length > 0 && isblank((unsigned char)field[length - 1])) field[--length] = '\0';
-    if (length < 2 || field[0] != '"' || field[length - 1] != '"') return field;
-    for (size_t i = 1; i + 1 < length; i++)
-        if (field[i] == '"' && (i + 2 == length || field[++i] != '"')) return field;
-    for (size_t i = 1; i + 1 < length; i++) {
-        i += field[i] == '"';
-        field[to++] = field[i];
+/* The member with the best of these names; NULL: none. */
+static json_t *member(json_t *object, const char *names) {
+    const char *key;
+    json_t *value, *found = NULL;
+    int best = 0;
+    json_object_foreach(object, key, value) {
+        const int place = orw_word_among(key, names);
+        if (!place || (found && place >= best)) continue;
+        best = place;
+        found = value;
     }
-    field[to] = '\0';
-    return field;
+    return found;
 }
 
-/* Where the text of a file belongs; NULL: it is none of the folder. */
-static char **place_of(const table *t, const char *file) {
-    char *const *found = bsearch(&file, t->files, (size_t)t->count, sizeof *t->files, compare);
-    return found ? &t->texts[found - t->files] : NULL;
-}
-
-static orw_status take_line(table *t, char *line, size_t length) {
-    while (length > 0 && isspace((unsigned char)line[length - 1])) line[--length] = '\0';
-    if (length == 0 || *line == '#') return ORW_OK;
-    char *tab = strchr(line, '\t'), *text = tab && strlen(line) == length ? plain(tab + 1) : "";
-    if (tab == line || !*text || strlen(text) > longest_text || !orw_text_is_line(text))
-        return orw_error(
-            ORW_ERR_INPUT,
-            "%s: line %zu: expected a file, a tab and 1 to %d bytes of text (UTF-8) without control characters",
-            t->path, t->line, longest_text);
-    *tab = '\0';
-    char **place = place_of(t, line);
-    if (!place) place = place_of(t, plain(line));
-    if (!place)
-        return orw_error(ORW_ERR_INPUT, "%s: line %zu: '%.200s' is no PNG or JPEG file of the folder", t->path, t->line,
-                         line);
-    if (*place) return orw_error(ORW_ERR_INPUT, "%s: line %zu: '%.200s' stands there twice", t->path, t->line, line);
-    *place = strdup(text);
-    return *place ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "%s: no memory for a line", t->path);
-}
-
-static orw_status read_lines(table *t, FILE *file) {
-    struct stat about;
-    char *line = NULL;
-    size_t capacity = 0;
-    ssize_t length;
-    orw_status status = ORW_OK;
-    if (fstat(fileno(file), &about) != 0 || !S_ISREG(about.st_mode) || about.st_size > most_bytes)
-        return orw_error(ORW_ERR_INPUT, "%s: expected a plain file of at most %lld bytes", t->path,
-                         (long long)most_bytes);
-    while (status == ORW_OK && (length = getline(&line, &capacity, file)) >= 0) {
-        const bool marked = t->line++ == 0 && length >= 3 && memcmp(line, "\xef\xbb\xbf", 3) == 0; /* byte order mark */
-        status = take_line(t, line + 3 * marked, (size_t)length - 3 * marked);
-    }
-    if (status == ORW_OK && ferror(file))
-        status = orw_error(ORW_ERR_INPUT, "%s: cannot be read: %s", t->path, strerror(errno));
-    free(line);
-    for (int i = 0; i < t->count && status == ORW_OK; i++)
-        if (!t->texts[i]) status = orw_error(ORW_ERR_INPUT, "%s: no line for '%s'", t->path, t->files[i]);
+static orw_status take_object(orw_texts *t, int line, json_t *object) {
+    const char *name = json_string_value(member(object, ORW_FILE_COLUMNS));
+    json_t *value = member(object, t->columns);
+    if (!value) return ORW_OK;
+    if (json_array_size(value) == 1) value = json_array_get(value, 0);
+    if (!name || json_is_null(value) || json_is_array(value) || json_is_object(value))
+        return orw_error(ORW_ERR_INPUT, "%s: line %d: expected \"file_name\" and one \"%.*s\", not null or a list",
+                         t->path, line, (int)strcspn(t->columns, "|"), t->columns);
+    char *text = json_is_string(value) ? strdup(json_string_value(value)) : json_dumps(value, JSON_ENCODE_ANY);
+    if (!text) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a line", t->path);
+    const int picture = orw_folder_index_find(t->index, name, !orw_is_picture_name(name));
+    const orw_status status = orw_texts_put(t, line, picture, name, text);
+    free(text);
     return status;
 }
 
-orw_status orw_table_of_texts(const char *path, int count, char *const *files, char **texts) {
-    table t = {.path = path, .count = count, .files = files, .texts = texts};
-    FILE *file = orw_open_plain(path);
-    if (!file) return ORW_ERR_INPUT;
-    orw_status status = read_lines(&t, file);
-    fclose(file);
+orw_status orw_texts_of_json_lines(orw_texts *t, char *text) {
+    orw_status status = ORW_OK;
+    for (int line = 1; text && status == ORW_OK; line++) {
+        json_error_t error;
+        const char *source = orw_text_trim(strsep(&text, "\n"));
+        if (!*source) continue;
+        json_t *object = json_loads(source, JSON_REJECT_DUPLICATES, &error);
+        status = json_is_object(object)
+                     ? take_object(t, line, object)
+                     : orw_error(ORW_ERR_INPUT, "%s: line %d: %s; expected one JSON object a line, in UTF-8", t->path,
+                                 line, object ? "a list" : error.text);
+        json_decref(object);
+    }
     return status;
 }

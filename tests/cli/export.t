@@ -81,6 +81,13 @@ printf '# update\treward\n0\t1\n10\n' > printed/seed1/metrics.tsv
 fails "metrics.tsv: row 2 has 1 numbers, expected 2" "one with a row cut short" "$orw" export printed/seed1 metrics
 printf '# update\treward\n0\tmany\n' > printed/seed1/metrics.tsv
 fails "metrics.tsv: row 1: found 'many', expected a number" "one with a word in it" "$orw" export printed/seed1 metrics
+plain=$(printf '# update\treward\n0\t0.5\n10\tnan')
+printf '\357\273\277# update\treward\r\n0\t0.5\r\n10\t-nan\r\n\r\n' > printed/seed1/metrics.tsv
+is "$("$orw" export printed/seed1 metrics)" "$plain" "one that was saved on Windows; nan has no sign"
+printf '"update","reward"\n0,0.5\n10,NaN\n,\n' > printed/seed1/saved.csv
+is "$("$orw" export printed/seed1 saved)" "$plain" "and by a spreadsheet"
+printf 'update;reward\n0;0,5\n' > printed/seed1/saved.csv
+fails "found '0,5', expected a number with a decimal point" "a decimal comma" "$orw" export printed/seed1 saved
 : > printed/seed1/metrics.tsv
 fails "metrics.tsv: expected names of columns" "an empty one" "$orw" export printed/seed1 metrics
 

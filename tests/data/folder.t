@@ -57,7 +57,7 @@ like "$(cat -A flat/captions.tsv | sed -n 2,3p)" '^"000000.png".I"a dog, asleep"
 is "$(digest folder:flat)" "$same" "they are the same captions"
 printf '%s\n' '000000.png	"a ""big"" dog"' '000001.png	"dog" "cat"' '000002.png	"""Rex"""' 'B.PNG	" cat"' 'a.png	"' > flat/captions.tsv
 run "$orw" grid folder:flat sheet.png
-is "$out" "$(printf '# index\tcaption\n0\ta "big" dog\n1\t"dog" "cat"\n2\t"Rex"\n3\t cat\n4\t"')" "quotes that are text stay"
+is "$out" "$(printf '# index\tcaption\n0\ta "big" dog\n1\t"dog" "cat"\n2\t"Rex"\n3\tcat\n4\t"')" "quotes that are text stay"
 run "$orw" export --images quoted/ folder:flat
 is "$(digest folder:quoted)" "$(digest folder:flat)" "and come back from a folder that is written"
 cp marked.tsv flat/captions.tsv
@@ -104,11 +104,11 @@ refused "flat/labels.tsv: no line for '000000.png'" "an image without its label"
 printf 'a.png\tdog\na.png\tcat\n' > flat/labels.tsv
 refused "flat/labels.tsv: line 2: 'a.png' stands there twice" "two labels" folder:flat
 printf 'a.png dog\n' > flat/labels.tsv
-refused "flat/labels.tsv: line 1: expected a file, a tab" "no tab" folder:flat
+refused "flat/labels.tsv: no line for .*: expected a file, a tab" "no tab" folder:flat
 printf 'a.png\tbl\351\n' > flat/labels.tsv
-refused "flat/labels.tsv: line 1: expected .* of text (UTF-8) without control characters" "a text in Latin-1" folder:flat
+refused "flat/labels.tsv: line 1: is in another encoding .* expected UTF-8" "a text in Latin-1" folder:flat
 printf 'a.png\ta \302\23331m dog\n' > flat/labels.tsv
-refused "flat/labels.tsv: line 1: expected .* without control characters" "one that would steer a terminal" folder:flat
+refused "flat/labels.tsv: line 1: has a control character" "one that would steer a terminal" folder:flat
 rm flat/labels.tsv; mkfifo flat/labels.tsv
 refused "flat/labels.tsv: not a plain file" "a pipe of labels" folder:flat
 rm flat/labels.tsv

@@ -147,6 +147,11 @@ static void test_file(void) {
     orw_status status = orw_prompts_read(sprites, 8, scratch_write("good", good, sizeof good - 1), &count, &captions);
     ok(status == ORW_OK && count == 2 && captions[1].relation[0] == ORW_ABOVE, "a file of two prompts: %d", count);
     free(captions);
+    static const uint16_t wide[] = u"\ufeffPrompt\r\"# one, two\"\r;;\ra dog\r\u201ca\u00a0cat above a dog\u201d\r";
+    status = orw_prompts_read(sprites, 8, scratch_write("wide", wide, sizeof wide - 2), &count, &captions);
+    ok(status == ORW_OK && count == 2 && captions[1].relation[0] == ORW_ABOVE, "two as a spreadsheet saves them: %d",
+       count);
+    free(captions);
     memset(line, 'x', sizeof line);
     const struct {
         const char *name, *bytes, *what;
@@ -154,10 +159,10 @@ static void test_file(void) {
     } bad[] = {
         {"nothing", nothing, "nothing: no prompts", sizeof nothing - 1},
         {"empty", "", "empty: no prompts", 0},
-        {"zero", zero, "zero:1: byte 6 is 0", sizeof zero - 1},
+        {"zero", zero, "zero:1: a NUL byte", sizeof zero - 1},
         {"latin", latin, "latin:2: a prompt whose byte 4 (0xf6) is not UTF-8", sizeof latin - 1},
         {"word", word, "word:3: \"a dgo\": 'dgo' is no noun known here, the nearest one is 'dog'", sizeof word - 1},
-        {"long", line, "long:1: expected a line of at most 255 bytes", sizeof line}};
+        {"long", line, "long:1: a prompt of 400 bytes", sizeof line}};
     for (size_t i = 0; i < sizeof bad / sizeof *bad; i++) {
         status = orw_prompts_read(sprites, 8, scratch_write(bad[i].name, bad[i].bytes, bad[i].size), &count, &captions);
         ok(status == ORW_ERR_INPUT && !captions && strstr(orw_error_text(), bad[i].what), "refused: %s",

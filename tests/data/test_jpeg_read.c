@@ -69,6 +69,10 @@ int main(void) {
     int wrong = 0;
     for (size_t cut = 0; cut < size - 2; cut += 7) wrong += !refused(scratch_write("cut.jpg", bytes, cut), 100, "JPEG");
     ok(wrong == 0, "none that is cut off is read as if it were whole (%d were)", wrong);
+    static uint8_t baseline[1 << 16];
+    const size_t data = write_jpeg(path, 3, JCS_RGB, false, baseline) - 2; /* without the end mark, which may lack */
+    for (size_t cut = 0; cut < data; cut++) wrong += !refused(scratch_write("cut.jpg", baseline, cut), 100, "JPEG");
+    ok(wrong == 0, "nor is one of a single scan (%d were)", wrong);
     write_jpeg(path, 4, JCS_CMYK, false, NULL);
     ok(refused(path, 100, "neither grey nor of three colours"), "inks");
 

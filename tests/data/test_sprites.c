@@ -130,8 +130,8 @@ static void test_tables(void) {
            "length/names.tsv:1: expected a noun");
     REFUSE("file", "cat\tU+1F431\ta.png\tb.png\n", "file/a.png: cannot be opened");
     REFUSE("empty", "", "empty/names.tsv: 0 nouns, expected at least 2");
-    REFUSE("end", "# no end", "end/names.tsv:1: expected a line");
-    REFUSE("zero", "cat\0\n", "zero/names.tsv:1: expected a line");
+    REFUSE("end", "# no end", "end/names.tsv: 0 nouns");
+    REFUSE("zero", "cat\0\n", "zero/names.tsv:1: a NUL byte");
     orw_make_directories(scratch("size"));
     orw_png_write(scratch("size/a.png"), 63, 63, 1, pixels);
     REFUSE("size", "cat\tU+1F431\ta.png\ta.png\n", "size/a.png: 63 x 63 pixels, expected 64 x 64");
@@ -140,7 +140,7 @@ static void test_tables(void) {
     REFUSE("large", "cat\tU+1F431\ta.png\ta.png\n", "large/a.png: cannot be read as PNG");
     orw_make_directories(scratch("twice"));
     orw_png_write(scratch("twice/a.png"), side, side, 1, pixels);
-    REFUSE("twice", "cat\t-\ta.png\ta.png\ncat\t-\ta.png\ta.png\n", "twice/names.tsv:2: 'cat' stands there twice");
+    REFUSE("twice", "cat\t-\ta.png\ta.png\r\ncat\t-\ta.png\ta.png\n", "twice/names.tsv:2: 'cat' stands there twice");
     REFUSE("twice", "cat\t-\ta.png\ta.png\n", "1 nouns, expected at least 2");
     orw_make_directories(scratch("glass"));
     png_image_write_to_file(&image, scratch("glass/a.png"), 0, pixels, 0, NULL);

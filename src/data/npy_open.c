@@ -1,0 +1,112 @@
+/* npy_open.c - the data set npy:, of files .npy or of arrays in an archive .npz; the first bytes tell which. */
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "npy.h"
+#include "zip.h"
+
+static const orw_zip_member *array_called(const orw_zip *zip, const char *name) {
+    const size_t length = strlen(name);
+    for (const orw_zip_member *m = zip->members; m < zip->members + zip->count; m++)
+        if (strncmp(m->name, name, length) == 0 && strcmp(m->name + length, ".npy") == 0) return m;
+    return NULL;
+}
+
+static orw_status refuse_choice(const orw_zip *zip) {
+    char names[400] = "";
+    for (int i = 0; i < zip->count; i++) {
+        const char *name = zip->members[i].name, *ending = strstr(name, ".npy");
+        const size_t used = strlen(names);
+        if (ending) snprintf(names + used, sizeof names - used, "%s%.*s", used ? ", " : "", (int)(ending - name), name);
+    }
+    if (!*names)
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: an archive without arrays of NumPy (of PyTorch, of pictures?), expected .npy or .npz",
+                         zip->path);
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: an archive of the arrays %s; expected which to take: npy:FILE:/IMAGES[,/LABELS]", zip->path,
+                     names);
+}
+
+static orw_status read_member(const orw_zip *zip, const orw_zip_member *member, bool labels, orw_dataset *dataset) {
+    char path[PATH_MAX];
+    FILE *stream;
+    if (!member) return refuse_choice(zip);
+    snprintf(path, sizeof path, "%s: %s", zip->path, member->name);
+    ORW_CALL(orw_zip_open(zip, member, &stream));
+    orw_status status = orw_npy_read(stream, path, member->size, labels, dataset);
+    if (ferror(stream))
+        status = orw_error(ORW_ERR_INPUT, "%s: is damaged, expected data that fit their checksum", path);
+    fclose(stream);
+    return status;
+}
+
+typedef struct request {
+    const char *path, *array; /* array NULL: the only one, or the one beside the labels */
+    bool labels;              /* they are asked for, not images */
+    bool both;                /* images, and labels if they lie beside them */
+} request;
+
+static orw_status read_archive(FILE *file, const request *asked, orw_dataset *dataset) {
+    static const char *const usual[] = {"arr_1", "labels", "label", "y", "Y", "targets"};
+    orw_zip zip = {.file = file, .path = asked->path};
+    const orw_zip_member *labels = NULL;
+    ORW_CALL(orw_zip_list(&zip));
+    if (asked->array) return read_member(&zip, array_called(&zip, asked->array), asked->labels, dataset);
+    if (zip.count == 1) return read_member(&zip, zip.members, asked->labels, dataset);
+    for (size_t i = 0; i < sizeof usual / sizeof *usual && !labels; i++) labels = array_called(&zip, usual[i]);
+    if (zip.count > 2 || !labels) return refuse_choice(&zip);
+    if (asked->labels) return read_member(&zip, labels, true, dataset);
+    const orw_zip_member *images = &zip.members[labels == zip.members];
+    ORW_CALL(read_member(&zip, images, false, dataset));
+    const orw_status status = asked->both ? read_member(&zip, labels, true, dataset) : ORW_OK;
+    if (status == ORW_OK) return ORW_OK;
+    return orw_error(status, "%s; npy:FILE:/%.*s takes the images alone", orw_error_text(),
+                     (int)strcspn(images->name, "."), images->name);
+}
+
+static orw_status read_open(FILE *file, const request *asked, orw_dataset *dataset) {
+    struct stat about;
+    const char *format = orw_format_of(file);
+    const int first = getc(file), second = getc(file);
+    rewind(file);
+    if (first == 'P' && second == 'K') return read_archive(file, asked, dataset);
+    if (first != 0223 && format)
+        return orw_error(ORW_ERR_INPUT, "%s: not a file of NumPy's (.npy, .npz): it is %s", asked->path, format);
+    if (asked->array)
+        return orw_error(ORW_ERR_INPUT, "%s: no archive (.npz), expected npy:FILE without :/NAME", asked->path);
+    if (fstat(fileno(file), &about) != 0) return orw_error(ORW_ERR_INPUT, "%s: cannot be examined", asked->path);
+    return orw_npy_read(file, asked->path, about.st_size, asked->labels, dataset);
+}
+
+static orw_status read_file(request asked, orw_dataset *dataset) {
+    FILE *file = orw_open_plain(asked.path);
+    if (!file) return ORW_ERR_INPUT;
+    const orw_status status = read_open(file, &asked, dataset);
+    fclose(file);
+    return status;
+}
+
+/* IMAGES and LABELS are files, or FILE:/IMAGES and /LABELS. */
+static orw_status load(const char *images, const char *labels, orw_dataset **dataset) {
+    char path[PATH_MAX];
+    const char *inside = orw_file_exists(images) ? NULL : strstr(images, ":/");
+    snprintf(path, sizeof path, "%.*s", (int)(inside ? (size_t)(inside - images) : strlen(images)), images);
+    *dataset = calloc(1, sizeof **dataset);
+    if (!*dataset) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", images);
+    snprintf((*dataset)->name, sizeof(*dataset)->name, "npy:%s", images + (basename(path) - path));
+    ORW_CALL(read_file((request){.path = path, .array = inside ? inside + 2 : NULL, .both = !labels}, *dataset));
+    if (!labels) return ORW_OK;
+    if (inside && *labels == '/')
+        return read_file((request){.path = path, .array = labels + 1, .labels = true}, *dataset);
+    return read_file((request){.path = labels, .labels = true}, *dataset);
+}
+
+static orw_status open_arrays(const char *name, const char *rest, const orw_dataset_options *options,
+                              orw_dataset **dataset) {
+    (void)options;
+    return orw_dataset_open_pair(name, rest, load, dataset);
+}
+
+const orw_dataset_kind orw_dataset_npy = {"npy", "npy:IMAGES[,LABELS]", open_arrays, NULL};
