@@ -33,8 +33,8 @@ static bool is_number(const char *cell, double *value) {
 
 static orw_status parse_row(const char *file, const orw_rows *row, cli_table *table) {
     if (row->count != table->columns)
-        return orw_error(ORW_ERR_INPUT, "%s: row %lld has %d numbers, expected %d", file, (long long)table->rows + 1,
-                         row->count, table->columns);
+        return orw_error(ORW_ERR_INPUT, "%s: row %lld has %d numbers, expected %d, one for each name in the first line",
+                         file, (long long)table->rows + 1, row->count, table->columns);
     for (int c = 0; c < table->columns; c++) {
         double value;
         if (!is_number(row->cells[c], &value))
@@ -55,12 +55,12 @@ static orw_status parse_table(const char *file, char *text, cli_table *table) {
     if (!orw_rows_next(&row) || !*row.cells[0] || is_number(row.cells[0], &number) || row.count == ORW_ROW_CELLS)
         return orw_error(ORW_ERR_INPUT, "%s: expected names of columns in its first line, fewer than %d", file,
                          ORW_ROW_CELLS);
-    row.cells[0] = orw_text_trim(row.cells[0] + (*row.cells[0] == '#'));
     table->names = calloc((size_t)row.count, sizeof *table->names);
     table->values = calloc(most, sizeof *table->values);
     if (!table->names || !table->values) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", file);
     for (; table->columns < row.count; table->columns++) {
-        table->names[table->columns] = strdup(row.cells[table->columns]);
+        const char *name = row.cells[table->columns];
+        table->names[table->columns] = strdup(name + strspn(name, "# "));
         if (!table->names[table->columns]) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", file);
     }
     while (orw_rows_next(&row)) ORW_CALL(parse_row(file, &row, table));

@@ -39,11 +39,14 @@ void orw_folder_tell_left_out(const orw_folder *f);
 
 /* ---- folder_index.c: the picture that a table means */
 
+/* A name as it looks on the screen: trimmed, any blank in it a plain one. In place; NULL stays NULL. */
+char *orw_name_plain(char *name);
+
 typedef struct orw_folder_index orw_folder_index;
 orw_status orw_folder_index_create(const orw_folder *f, orw_folder_index **index);
 void orw_folder_index_destroy(orw_folder_index **index);
-/* Its number; -1: none, or several. Accents may be stored otherwise, slashes be backslashes, and ./ or a path to the
- * folder stand in front. `stem`: the name lacks its ending. */
+/* Its number; -1: none, or several. Accents and blanks may be stored otherwise, slashes be backslashes, and ./ or a
+ * path to the folder stand in front. `stem`: the name lacks its ending. */
 int orw_folder_index_find(const orw_folder_index *index, const char *name, bool stem);
 
 /* ---- texts.c, texts_table.c: a label or a caption for each picture */

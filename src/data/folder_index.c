@@ -22,12 +22,23 @@ static int compare(const void *a, const void *b) {
     return strcmp(((const entry *)a)->key, ((const entry *)b)->key);
 }
 
+char *orw_name_plain(char *name) {
+    if (!name) return NULL;
+    char *to = name;
+    for (const char *from = orw_text_trim(name); *from;) {
+        const int blank = orw_text_blank(from);
+        *to++ = blank ? ' ' : *from;
+        from += blank ? blank : 1;
+    }
+    *to = '\0';
+    return name;
+}
+
 static char *key_of(const char *name, int form) {
     if (form == EXACT) return strdup(name);
-    while (orw_text_blank(name)) name += orw_text_blank(name);
     char *key = orw_text_composed(name);
     if (key && form == STEM) *strrchr(key, '.') = '\0';
-    return key;
+    return orw_name_plain(key);
 }
 
 static bool fill(const orw_folder *f, orw_folder_index *index) {
@@ -76,7 +87,7 @@ static int only(const orw_folder_index *index, int form, const char *key) {
 int orw_folder_index_find(const orw_folder_index *index, const char *name, bool stem) {
     const int form = stem ? STEM : COMPOSED;
     int picture = stem ? -1 : only(index, EXACT, name);
-    char *key = picture < 0 ? orw_text_composed(name) : NULL, *rest = key;
+    char *key = picture < 0 ? key_of(name, COMPOSED) : NULL, *rest = key;
     if (!key) return picture;
     for (char *c = key; (c = strchr(c, '\\'));) *c = '/';
     picture = only(index, form, key);

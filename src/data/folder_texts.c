@@ -116,7 +116,7 @@ static orw_status label_by_folders(orw_texts *t) {
         char name[PATH_MAX];
         const char *file = t->folder->pictures.paths[t->found];
         snprintf(name, sizeof name, "%.*s", (int)strcspn(file, "/"), file);
-        t->texts[t->found] = orw_text_composed(orw_text_trim(name));
+        t->texts[t->found] = orw_text_composed(name);
         if (!t->texts[t->found]) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for labels", t->path);
     }
     return ORW_OK;
@@ -128,6 +128,7 @@ static orw_status find_labels(search *s, orw_dataset *dataset) {
     const bool by_folders = !s->texts.found && s->folder->deep;
     if (s->folder->deep) ORW_CALL(orw_folder_check_parts(s->folder, by_folders));
     if (by_folders) ORW_CALL(label_by_folders(&s->texts));
+    for (int i = 0; i < s->texts.found; i++) orw_name_plain(s->texts.texts[i]);
     return s->texts.found ? orw_texts_as_labels(&s->texts, dataset) : ORW_OK;
 }
 

@@ -13,7 +13,7 @@ static int number_of(const char *text) {
     const size_t digits = strspn(text, "0123456789"), length = strlen(text);
     if (digits == 0 || length >= sizeof real || (text[0] == '0' && digits > 1)) return -1;
     strcpy(real, text);
-    if (text[digits]) {
+    if (text[digits] && strncasecmp(text + digits, "e+", 2) != 0) {
         if (!strchr(".,", text[digits]) || !isdigit((unsigned char)text[digits + 1])) return -1;
         real[digits] = '.';
     }

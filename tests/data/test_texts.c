@@ -82,6 +82,8 @@ static const struct {
      "0=a, b|0=a, b", NULL},
     {"both forms of an accent", "labels.tsv", "1.png\t" APART "\n" APART ".png\t" COMPOSED,
      "0=" COMPOSED "|0=" COMPOSED, NULL},
+    {"a pasted blank", "labels.tsv", "1.png\tx\xc2\xa0y\n" E "\tx y\n", "0=x y|0=x y", NULL},
+    {"exponents", "labels.tsv", "1.png\t7E+00\n" E "\t12\n", "7|12", NULL},
     {"padded numbers", "labels.tsv", "1.png\t07\n" E "\t12\n", "0=07|1=12", NULL},
     {"a name among numbers", "labels.tsv", "1.png\t7\n" E "\tl2\n", "0=7|1=l2", "line 2: 'l2' is no plain number"},
     {"capitals", "labels.tsv", "1.png\tcat\n" E "\tCat\n", "1=cat|0=Cat", "'Cat' and 'cat'"},
