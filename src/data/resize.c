@@ -1,6 +1,9 @@
 /* resize.c - images of one size and colour, whatever they were. The filter is Pillow's BILINEAR (Resample.c of Pillow,
  * after an idea of Heckbert's): a triangle, as wide as a pixel of the result where that is the coarser one, along rows
- * and then along columns, in integers: the same bits on any machine. */
+ * and then along columns, in integers: the same bits on any machine. Its BICUBIC, which encoders ask for, reaches twice
+ * as far. */
+#include "orw/resize.h"
+
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,23 +23,30 @@ static double triangle(double x) {
     return x < 1 ? 1 - x : 0;
 }
 
-static int most_taps(int from, int to) {
-    return 2 * (int)ceil(from > to ? (double)from / to : 1) + 1;
+/* Keys (1981), a = -1/2. */
+static double cubic(double x) {
+    x = fabs(x);
+    return x < 1 ? (1.5 * x - 2.5) * x * x + 1 : x < 2 ? (((x - 5) * x + 8) * x - 4) * -0.5 : 0;
 }
 
-/* taps[to]; weights has room for most_taps each. */
-static void make_taps(int from, int to, taps *made, int32_t *weights) {
-    const double scale = (double)from / to, wide = scale > 1 ? scale : 1;
-    for (int i = 0; i < to; i++, weights += most_taps(from, to)) {
-        double center = (i + 0.5) * scale, sum = 0, share[2 * ORW_LONGEST_SIDE + 1];
-        int low = (int)(center - wide + 0.5), high = (int)(center + wide + 0.5);
+/* taps[axis.count] and their weights, in one piece of memory; NULL: there is none. */
+static taps *make_taps(orw_filter filter, orw_resize_axis axis) {
+    double (*const shape)(double) = filter == ORW_FILTER_BICUBIC ? cubic : triangle;
+    const double scale = (double)axis.from / axis.to, wide = scale > 1 ? scale : 1,
+                 reach = filter == ORW_FILTER_BICUBIC ? 2 * wide : wide;
+    const size_t most = 2 * (size_t)ceil(reach) + 1;
+    taps *made = malloc((size_t)axis.count * (sizeof *made + most * sizeof *made->weight));
+    for (int i = 0; made && i < axis.count; i++) {
+        double center = (axis.first + i + 0.5) * scale, sum = 0;
+        int low = (int)(center - reach + 0.5), high = (int)(center + reach + 0.5);
         if (low < 0) low = 0;
-        if (high > from) high = from;
-        for (int k = low; k < high; k++) sum += share[k - low] = triangle((k - center + 0.5) / wide);
-        made[i] = (taps){low, high - low, weights};
-        /* cppcheck-suppress uninitvar ; the loop before has set them */
-        for (int k = 0; k < high - low; k++) weights[k] = (int32_t)(0.5 + share[k] / sum * (1 << bits));
+        if (high > axis.from) high = axis.from;
+        made[i] = (taps){low, high - low, (int32_t *)(made + axis.count) + (size_t)i * most};
+        for (int k = low; k < high; k++) sum += shape((k - center + 0.5) / wide);
+        for (int k = low; k < high; k++)
+            made[i].weight[k - low] = (int32_t)lround(shape((k - center + 0.5) / wide) / sum * (1 << bits));
     }
+    return made;
 }
 
 /* One pixel of the result from pixels `stride` bytes apart. */
@@ -47,52 +57,45 @@ static uint8_t weigh(const taps *tap, const uint8_t *from, size_t stride) {
     return (uint8_t)(sum < 0 ? 0 : sum > 255 ? 255 : sum);
 }
 
-/* What all images of a data set need alike: the largest square in the middle, `side` wide, becomes `size` wide. */
-typedef struct resizing {
-    int height, width, channels, side, size;
-    taps *taps; /* [size] */
-    int32_t *weights;
-    uint8_t *rows; /* [side, size, C]: the square, resized along its rows */
-} resizing;
-
-static void resize_one(const resizing *r, const uint8_t *image, uint8_t *to) {
-    const size_t C = (size_t)r->channels, stride = (size_t)r->width * C, narrow = (size_t)r->size * C;
-    const uint8_t *square =
-        image + (size_t)((r->height - r->side) / 2) * stride + (size_t)((r->width - r->side) / 2) * C;
-    for (int y = 0; y < r->side; y++)
-        for (int x = 0; x < r->size; x++)
+orw_status orw_resize(orw_filter filter, orw_resize_axis down, orw_resize_axis across, int channels,
+                      const uint8_t *image, size_t stride, uint8_t *resized) {
+    const size_t C = (size_t)channels, narrow = (size_t)across.count * C;
+    taps *of_row = make_taps(filter, across), *of_column = make_taps(filter, down);
+    uint8_t *rows = malloc((size_t)down.from * narrow); /* the image, resized along its rows */
+    const bool ready = of_row && of_column && rows;
+    for (int y = 0; ready && y < down.from; y++)
+        for (int x = 0; x < across.count; x++)
             for (size_t c = 0; c < C; c++)
-                r->rows[(size_t)y * narrow + (size_t)x * C + c] =
-                    weigh(&r->taps[x], square + (size_t)y * stride + c, C);
-    for (int y = 0; y < r->size; y++)
-        for (size_t i = 0; i < narrow; i++) to[(size_t)y * narrow + i] = weigh(&r->taps[y], r->rows + i, narrow);
+                rows[(size_t)y * narrow + (size_t)x * C + c] = weigh(&of_row[x], image + (size_t)y * stride + c, C);
+    for (int y = 0; ready && y < down.count; y++)
+        for (size_t i = 0; i < narrow; i++) resized[(size_t)y * narrow + i] = weigh(&of_column[y], rows + i, narrow);
+    free(rows);
+    free(of_column);
+    free(of_row);
+    return ready ? ORW_OK
+                 : orw_error(ORW_ERR_SYSTEM, "no memory to resize an image of %d x %d", down.from, across.from);
 }
 
+/* The largest square in the middle of each image becomes `size` wide. */
 static orw_status resize(int size, int count, int *height, int *width, int channels, uint8_t **pixels) {
     const int side = *height < *width ? *height : *width;
-    resizing r = {.height = *height, .width = *width, .channels = channels, .side = side, .size = size};
-    const size_t from = (size_t)*height * (size_t)*width * (size_t)channels,
-                 to = (size_t)size * (size_t)size * (size_t)channels;
-    r.taps = malloc((size_t)size * sizeof *r.taps);
-    r.weights = malloc((size_t)size * (size_t)most_taps(side, size) * sizeof *r.weights);
-    r.rows = malloc((size_t)side * (size_t)size * (size_t)channels);
+    const orw_resize_axis axis = {.from = side, .to = size, .count = size};
+    const size_t C = (size_t)channels, stride = (size_t)*width * C, to = (size_t)size * (size_t)size * C;
+    const uint8_t *square = *pixels + (size_t)((*height - side) / 2) * stride + (size_t)((*width - side) / 2) * C;
     uint8_t *resized = (size_t)count * to <= ORW_MOST_BYTES ? malloc((size_t)count * to) : NULL;
-    orw_status status = ORW_OK;
-    if (!r.taps || !r.weights || !r.rows || !resized)
-        status = orw_error(ORW_ERR_SYSTEM, "no memory for %d images of %d x %d", count, size, size);
-    if (status == ORW_OK) {
-        make_taps(side, size, r.taps, r.weights);
-        for (int i = 0; i < count; i++) resize_one(&r, *pixels + (size_t)i * from, resized + (size_t)i * to);
-        free(*pixels);
-        *pixels = resized;
-        resized = NULL;
-        *height = *width = size;
+    orw_status status =
+        resized ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d images of %d x %d", count, size, size);
+    for (size_t i = 0; i < (size_t)count && status == ORW_OK; i++)
+        status = orw_resize(ORW_FILTER_BILINEAR, axis, axis, channels, square + i * (size_t)*height * stride, stride,
+                            resized + i * to);
+    if (status != ORW_OK) {
+        free(resized);
+        return status;
     }
-    free(resized);
-    free(r.rows);
-    free(r.weights);
-    free(r.taps);
-    return status;
+    free(*pixels);
+    *pixels = resized;
+    *height = *width = size;
+    return ORW_OK;
 }
 
 /* In place: three bytes become one. */
