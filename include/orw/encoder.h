@@ -1,8 +1,9 @@
 /* encoder.h - images and texts as vectors, by encoders that others have trained: SigLIP, CLIP and DINOv2, read from
  * folders as transformers writes them (config.json, model.safetensors, preprocessor_config.json). Forward only.
+ * Of CLIP also one tower alone: CLIPTextModelWithProjection, CLIPVisionModelWithProjection.
  *
  * Vectors are what transformers' get_image_features and get_text_features give, of DINOv2 the normalised class token;
- * they are no unit vectors. */
+ * they are no unit vectors. A vector's bits do not depend on what is encoded beside it. */
 #ifndef ORW_ENCODER_H
 #define ORW_ENCODER_H
 
@@ -19,9 +20,9 @@ typedef enum orw_encoder_kind { ORW_ENCODER_SIGLIP, ORW_ENCODER_CLIP, ORW_ENCODE
 /* Towers: only those that are asked for are read. */
 enum { ORW_ENCODER_IMAGES = 1, ORW_ENCODER_TEXTS = 2 };
 
-/* `folder`: a path, or the name of a folder in one of the places of orw_data_place, as it is or below models/:
- * "siglip-base". ORW_ERR_INPUT: unknown kinds and options, numbers that are missing or of another shape, a tower that
- * the model has not. ORW_ERR_SYSTEM: too little memory, told before any is taken.
+/* `folder`: a path, or a name for orw_model_folder: "siglip-base". ORW_ERR_INPUT: unknown kinds and options, numbers
+ * that are missing or of another shape, a tower that the model has not. ORW_ERR_SYSTEM: too little memory, told before
+ * any is taken.
  *
  * With a communicator the numbers are in memory once per node, until orw_comm_end; collective. With NULL: not
  * collective; the towers are those that this process has open already, wherever they were opened, or memory of its own.
@@ -31,9 +32,10 @@ void orw_encoder_destroy(orw_encoder **encoder);
 
 orw_encoder_kind orw_encoder_kind_of(const orw_encoder *encoder);
 const char *orw_encoder_folder(const orw_encoder *encoder); /* where it was found: tokenizers' files lie there, too */
-const char *orw_encoder_digest(const orw_encoder *encoder); /* of what decides its numbers: 16 characters */
+const char *orw_encoder_digest(const orw_encoder *encoder); /* of the towers that are open: 16 characters */
 int orw_encoder_width(const orw_encoder *encoder);          /* D, of a vector */
 int orw_encoder_text_tokens(const orw_encoder *encoder);    /* T, of a text; 0: it reads no texts */
+int orw_encoder_text_width(const orw_encoder *encoder);     /* of a token inside the tower; likewise */
 int orw_encoder_vocabulary(const orw_encoder *encoder);     /* tokens are below it; 0: it reads no texts */
 /* The similarity of two vectors is e^scale cosine + bias: natural logarithm; CLIP's bias is 0. */
 void orw_encoder_similarity(const orw_encoder *encoder, float *scale, float *bias);
@@ -47,6 +49,10 @@ orw_status orw_encoder_images(const orw_encoder *encoder, orw_tape *tape, int co
  * stands behind a text's end makes no difference). Not collective. */
 orw_status orw_encoder_texts(const orw_encoder *encoder, orw_tape *tape, int count, const int32_t *tokens,
                              float *vectors);
+/* The same, and hidden[count, T, orw_encoder_text_width]: all tokens as they enter the last layer, transformers'
+ * hidden_states[-2], on which Stable Diffusion 3 is conditioned. */
+orw_status orw_encoder_text_states(const orw_encoder *encoder, orw_tape *tape, int count, const int32_t *tokens,
+                                   float *vectors, float *hidden);
 /* Makes unit vectors of them, whose scalar products are cosines. */
 void orw_encoder_unit(int count, int width, float *vectors);
 

@@ -188,6 +188,8 @@ struct orw_kernels {
 
     /* rows of tokens; moments[rows, 2] = mean, 1 / sigma. Gradients may be NULL; those of vectors are added to. */
     void (*gelu)(const float *x, float *y, size_t count);
+    void (*gelu_exact)(const float *x, float *y, size_t count);
+    void (*gelu_quick)(const float *x, float *y, size_t count);
     void (*gelu_backward)(const float *x, const float *dy, float *dx, size_t count, bool add);
     void (*multiply)(const float *x, const float *y, float *z, size_t count, bool add);
     void (*norm_rows)(const struct orw_row_norm *n, float *y, float *moments);

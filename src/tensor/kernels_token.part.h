@@ -15,6 +15,18 @@ INLINE vector gelu_slope(vector z) {
 MAP(gelu, (const float *x, float *y, size_t count), a *gelu_gate(a))
 MAP_BACKWARD(gelu_backward, (const float *x, const float *dy, float *dx, size_t count, bool add), d *gelu_slope(a))
 
+/* z Phi(z) = max(z, 0) - |z| Q(|z|), with the normal tail Q to 7.5e-8 (Abramowitz and Stegun, 26.2.17). */
+INLINE vector times_normal_share(vector z) {
+    const vector size = minimum(broadcast(10.0f), maximum(z, -z)), t = 1.0f / (1.0f + 0.2316419f * size);
+    const vector series =
+        t * (0.319381530f + t * (-0.356563782f + t * (1.781477937f + t * (-1.821255978f + t * 1.330274429f))));
+    const vector density = 0.398942280f * power_of_two(-0.721347520f * size * size);
+    return maximum((vector){0}, z) - size * series * density;
+}
+
+MAP(gelu_exact, (const float *x, float *y, size_t count), times_normal_share(a))
+MAP(gelu_quick, (const float *x, float *y, size_t count), a *sigmoid(1.702f * a))
+
 static void multiply(const float *x, const float *y, float *z, size_t count, bool add) {
     for (size_t i = 0; i < count; i += WIDTH) {
         const int n = rest(count, i);

@@ -1,0 +1,238 @@
+/* tower_plan.c - config.json and preprocessor_config.json. transformers leaves out what equals its defaults, so those
+ * stand here too. */
+#include <jansson.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "tower.h"
+
+enum { MOST_WIDTH = 1 << 14, MOST_HEAD = 1024, MOST_SIDE = 4096, MOST_TOKENS = 1 << 14, MOST_WORDS = 1 << 22 };
+
+/* An object of a JSON file. The first failure stays, and a reader that fails gives its default. */
+typedef struct settings {
+    char path[ORW_OUTPUT + 32];
+    const json_t *object;
+    orw_status status;
+} settings;
+
+static const json_t *member(const json_t *object, const char *key) {
+    const json_t *value = json_object_get(object, key);
+    return json_is_null(value) ? NULL : value;
+}
+
+static void refuse(settings *s, const char *key, const char *expected) {
+    if (s->status != ORW_OK) return;
+    char *found = json_dumps(member(s->object, key), JSON_ENCODE_ANY);
+    s->status =
+        orw_error(ORW_ERR_INPUT, "%s: %s: found %.100s, expected %s", s->path, key, found ? found : "none", expected);
+    free(found);
+}
+
+static int integer(settings *s, const char *key, int preset, int least, int most) {
+    char expected[64];
+    const json_t *value = member(s->object, key);
+    const json_int_t number = json_integer_value(value);
+    if (json_is_integer(value) && number >= least && number <= most) return (int)number;
+    snprintf(expected, sizeof expected, "an integer from %d to %d", least, most);
+    if (value) refuse(s, key, expected);
+    return preset;
+}
+
+static double positive(settings *s, const char *key, double preset) {
+    const json_t *value = member(s->object, key);
+    if (json_number_value(value) >= 1e-30 && json_number_value(value) <= 64) return json_number_value(value);
+    if (value) refuse(s, key, "a positive number up to 64");
+    return preset;
+}
+
+static bool flag(settings *s, const char *key, bool preset) {
+    const json_t *value = member(s->object, key);
+    if (value && !json_is_boolean(value)) refuse(s, key, "true or false");
+    return json_is_boolean(value) ? json_is_true(value) : preset;
+}
+
+static bool says(const settings *s, const char *key, const char *word) {
+    const char *text = json_string_value(member(s->object, key));
+    return text && strcmp(text, word) == 0;
+}
+
+/* ---------------------------------------------------------------- the model ------------------------------------- */
+
+static orw_activation read_activation(settings *s, orw_encoder_kind kind) {
+    static const orw_activation presets[] = {[ORW_ENCODER_SIGLIP] = ORW_ACTIVATION_GELU_TANH,
+                                             [ORW_ENCODER_CLIP] = ORW_ACTIVATION_GELU_QUICK,
+                                             [ORW_ENCODER_DINOV2] = ORW_ACTIVATION_GELU};
+    const char *key = "hidden_act";
+    if (says(s, key, "gelu")) return ORW_ACTIVATION_GELU;
+    if (says(s, key, "quick_gelu")) return ORW_ACTIVATION_GELU_QUICK;
+    if (says(s, key, "gelu_pytorch_tanh") || says(s, key, "gelu_new")) return ORW_ACTIVATION_GELU_TANH;
+    if (member(s->object, key)) refuse(s, key, "gelu, quick_gelu, gelu_pytorch_tanh or gelu_new");
+    return presets[kind];
+}
+
+static void read_kind(settings *s, orw_tower_plan *plan) {
+    static const struct {
+        const char *type;
+        orw_encoder_kind kind;
+        bool sees, reads;
+    } types[] = {{"siglip", ORW_ENCODER_SIGLIP, true, true},
+                 {"clip", ORW_ENCODER_CLIP, true, true},
+                 {"clip_text_model", ORW_ENCODER_CLIP, false, true},
+                 {"clip_vision_model", ORW_ENCODER_CLIP, true, false},
+                 {"dinov2", ORW_ENCODER_DINOV2, true, false}};
+    for (size_t i = 0; i < sizeof types / sizeof *types; i++)
+        if (says(s, "model_type", types[i].type) && (plan->reads ? types[i].reads : types[i].sees)) {
+            plan->kind = types[i].kind;
+            plan->paired = types[i].sees && types[i].reads;
+            return;
+        }
+    refuse(s, "model_type",
+           plan->reads ? "one with a text tower: siglip, clip or clip_text_model"
+                       : "one with an image tower: siglip, clip, clip_vision_model or dinov2");
+}
+
+/* Older files of CLIP have a tower's settings twice; those named _dict prevail. */
+static void enter_tower(settings *s, bool reads) {
+    const char *key = reads ? "text_config_dict" : "vision_config_dict";
+    if (!member(s->object, key)) key = reads ? "text_config" : "vision_config";
+    const json_t *tower = member(s->object, key);
+    if (tower && !json_is_object(tower)) refuse(s, key, "an object");
+    s->object = tower;
+}
+
+static void read_layers(settings *s, orw_tower_plan *plan) {
+    const bool clip = plan->kind == ORW_ENCODER_CLIP, dino = plan->kind == ORW_ENCODER_DINOV2,
+               narrow = clip && plan->reads;
+    plan->width = integer(s, "hidden_size", narrow ? 512 : 768, 1, MOST_WIDTH);
+    plan->layers = integer(s, "num_hidden_layers", 12, 1, ORW_TOWER_LAYERS);
+    plan->heads = integer(s, "num_attention_heads", narrow ? 8 : 12, 1, MOST_WIDTH);
+    if (plan->width % plan->heads != 0 || plan->width / plan->heads > MOST_HEAD)
+        refuse(s, "num_attention_heads", "a divisor of hidden_size, for heads at most 1024 wide");
+    plan->eps = (float)positive(s, "layer_norm_eps", clip ? 1e-5 : 1e-6);
+    plan->qkv_bias = !dino || flag(s, "qkv_bias", true);
+    plan->gated = dino && flag(s, "use_swiglu_ffn", false);
+    plan->activation = plan->gated ? ORW_ACTIVATION_SILU : read_activation(s, plan->kind);
+    plan->inner = dino ? (int)(plan->width * positive(s, "mlp_ratio", 4))
+                       : integer(s, "intermediate_size", narrow ? 2048 : 3072, 1, 4 * MOST_WIDTH);
+    if (plan->gated) plan->inner = (plan->inner * 2 / 3 + 7) / 8 * 8;
+    if (plan->inner < 1) refuse(s, "mlp_ratio", "a larger one");
+}
+
+static void read_model(settings *s, orw_tower_plan *plan) {
+    read_kind(s, plan);
+    const bool clip = plan->kind == ORW_ENCODER_CLIP;
+    if (clip) plan->outputs = integer(s, "projection_dim", 512, 1, MOST_WIDTH);
+    if (plan->paired) enter_tower(s, plan->reads);
+    read_layers(s, plan);
+    if (!clip) plan->outputs = plan->reads ? integer(s, "projection_size", plan->width, 1, MOST_WIDTH) : plan->width;
+    if (plan->reads) {
+        plan->tokens = integer(s, "max_position_embeddings", clip ? 77 : 64, 1, MOST_TOKENS);
+        plan->vocabulary = integer(s, "vocab_size", clip ? 49408 : 32000, 1, MOST_WORDS);
+        if (clip) plan->end = integer(s, "eos_token_id", 49407, 0, MOST_WORDS);
+        /* Older files say 2 by mistake, and transformers knows them by that. */
+        if (plan->end == 2) plan->end = ORW_TOWER_LARGEST_TOKEN;
+        return;
+    }
+    plan->patch = integer(s, "patch_size", clip ? 32 : plan->kind == ORW_ENCODER_SIGLIP ? 16 : 14, 1, 224);
+    plan->grid = integer(s, "image_size", 224, plan->patch, MOST_SIDE) / plan->patch;
+    if (!flag(s, "vision_use_head", true)) refuse(s, "vision_use_head", "true");
+}
+
+/* ---------------------------------------------------------------- the image processor --------------------------- */
+
+/* A number, {"shortest_edge": N} or {"height": H, "width": W}. True: it is one side, which both then get. */
+static bool read_size(settings *s, const char *key, int *height, int *width) {
+    const json_t *outer = s->object, *size = member(outer, key);
+    if (!json_is_object(size)) {
+        *height = *width = integer(s, key, 224, 1, MOST_SIDE);
+        return true;
+    }
+    s->object = size;
+    const int shortest = integer(s, "shortest_edge", 0, 1, MOST_SIDE);
+    *height = shortest ? shortest : integer(s, "height", 0, 1, MOST_SIDE);
+    *width = shortest ? shortest : integer(s, "width", 0, 1, MOST_SIDE);
+    s->object = outer;
+    if (!*height || !*width || member(size, "longest_edge")) refuse(s, key, "shortest_edge, or height and width");
+    return shortest > 0;
+}
+
+static void read_colours(settings *s, const char *key, const float preset[3], bool divides, float colours[3]) {
+    const json_t *value = member(s->object, key);
+    memcpy(colours, preset, 3 * sizeof *colours);
+    for (size_t c = 0; value && c < 3; c++) {
+        const json_t *one = json_array_size(value) == 3 ? json_array_get(value, c) : value;
+        const double number = json_number_value(one);
+        if (json_is_number(one) && fabs(number) <= 1e6 && (!divides || number >= 1e-6))
+            colours[c] = (float)number;
+        else
+            refuse(s, key, divides ? "one positive number or three" : "one number or three");
+    }
+}
+
+static void read_processor(settings *s, orw_tower_plan *plan) {
+    enum { PILLOW_BILINEAR = 2, PILLOW_BICUBIC = 3 };
+    static const float halves[] = {0.5f, 0.5f, 0.5f}, clip_mean[] = {0.48145466f, 0.4578275f, 0.40821073f},
+                       clip_deviation[] = {0.26862954f, 0.26130258f, 0.27577711f};
+    const bool siglip = plan->kind == ORW_ENCODER_SIGLIP;
+    orw_processor *p = &plan->processor;
+    *p = (orw_processor){.rescale = 1, .deviation = {1, 1, 1}};
+    if (!flag(s, "do_resize", true)) refuse(s, "do_resize", "true");
+    const int filter = integer(s, "resample", PILLOW_BICUBIC, PILLOW_BILINEAR, PILLOW_BICUBIC);
+    p->filter = filter == PILLOW_BICUBIC ? ORW_FILTER_BICUBIC : ORW_FILTER_BILINEAR;
+    const bool square = siglip && !json_is_object(member(s->object, "size"));
+    if (read_size(s, "size", &p->height, &p->width) && !square) p->shortest = p->height;
+    p->resized_height = p->height;
+    p->resized_width = p->width;
+    const bool cuts = flag(s, "do_center_crop", !siglip);
+    if (cuts) read_size(s, "crop_size", &p->height, &p->width);
+    if (!cuts && p->shortest) refuse(s, "do_center_crop", "true, since size is the shorter side's");
+    if (p->height > p->resized_height || p->width > p->resized_width) refuse(s, "crop_size", "no more than size");
+    if (flag(s, "do_rescale", true)) p->rescale = (float)positive(s, "rescale_factor", 1.0 / 255);
+    if (flag(s, "do_normalize", true)) {
+        read_colours(s, "image_mean", siglip ? halves : clip_mean, false, p->mean);
+        read_colours(s, "image_std", siglip ? halves : clip_deviation, true, p->deviation);
+    }
+    const int rows = p->height / plan->patch, columns = p->width / plan->patch;
+    if (plan->kind != ORW_ENCODER_DINOV2 && (rows != plan->grid || columns != plan->grid))
+        refuse(s, cuts ? "crop_size" : "size", "the image_size of config.json");
+    if (rows * columns < 1 || rows * columns > MOST_TOKENS)
+        refuse(s, cuts ? "crop_size" : "size", "1 to 16384 patches");
+    plan->tokens = rows * columns + !siglip;
+}
+
+/* ---------------------------------------------------------------- files ----------------------------------------- */
+
+static bool has_file(const char *folder, const char *name) {
+    char path[ORW_OUTPUT];
+    return snprintf(path, sizeof path, "%s/%s", folder, name) < ORW_OUTPUT && orw_file_exists(path);
+}
+
+static orw_status read_file(const char *folder, const char *name, void (*read)(settings *, orw_tower_plan *),
+                            orw_tower_plan *plan) {
+    settings s = {.status = ORW_OK};
+    json_t *object;
+    snprintf(s.path, sizeof s.path, "%s/%s", folder, name);
+    ORW_CALL(orw_json_read(s.path, &object));
+    s.object = object;
+    read(&s, plan);
+    json_decref(object);
+    return s.status;
+}
+
+/* A processor of images and texts together saves the image processor's settings inside its own. */
+static void read_inner_processor(settings *s, orw_tower_plan *plan) {
+    const json_t *inner = member(s->object, "image_processor");
+    if (!json_is_object(inner)) refuse(s, "image_processor", "an object, or a file preprocessor_config.json");
+    s->object = inner;
+    read_processor(s, plan);
+}
+
+orw_status orw_tower_plan_read(const char *folder, bool reads, orw_tower_plan *plan) {
+    *plan = (orw_tower_plan){.reads = reads};
+    ORW_CALL(read_file(folder, "config.json", read_model, plan));
+    if (reads) return ORW_OK;
+    if (!has_file(folder, "preprocessor_config.json") && has_file(folder, "processor_config.json"))
+        return read_file(folder, "processor_config.json", read_inner_processor, plan);
+    return read_file(folder, "preprocessor_config.json", read_processor, plan);
+}
