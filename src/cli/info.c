@@ -5,6 +5,7 @@
 #include "orw/reward.h"
 #include "orw/scene.h"
 #include "orw/store.h"
+#include "orw/version.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -215,7 +216,7 @@ static orw_status print_build(bool version) {
     orw_status status = orw_describe_build(build);
     if (status == ORW_OK) {
         if (version)
-            printf("orw %s\n", orw_dictionary_get(build, "commit"));
+            printf("orw %s\n", orw_version());
         else
             printf("build\n");
         print_pairs(build);

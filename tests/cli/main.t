@@ -16,7 +16,7 @@ done
 run "$orw" --version
 is "$status" 0 "--version succeeds"
 commit=$(printf '%s\n' "$out" | sed -n 's/^  commit  *//p')
-is "$(printf '%s\n' "$out" | head -n 1)" "orw ${commit:-COMMIT}" "it begins with the commit"
+is "$(printf '%s\n' "$out" | head -n 1)" "orw $(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff") (${commit:-COMMIT})" "it begins with version and commit"
 for key in compiler flags mpi hdf5 blas gsl; do like "$out" "^  $key  *[^ ]" "it tells $key"; done
 
 # ---- --NAME=VALUE
