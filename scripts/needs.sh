@@ -113,3 +113,11 @@ needs_install() { # needs_install yes|no
     [ -z "$missing" ] || die "still missing after installation: $missing"
     needs_optional "$sudo"
 }
+
+# Installs programs that only developers need. Each is NAME, or NAME=PACKAGE where Debian's package has another name.
+needs_commands() (
+    commands=("$@")
+    needs_list() { for word in "${commands[@]}"; do echo "command ${word%=*} ${word#*=}"; done; }
+    needs_optional() { :; }
+    needs_install yes
+)

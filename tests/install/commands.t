@@ -1,0 +1,109 @@
+# shellcheck shell=sh
+# commands.t - an installation's commands and pages: where they work, what they say when something is missing, that no page leads nowhere.
+. "$ORW_ROOT/tests/tap.sh"
+needs gnuplot mpirun
+unset ORW_DATA ORW_SITE XDG_DATA_HOME XDG_CONFIG_HOME MPIRUN
+here=$PWD
+prefix="$here/a prefix"
+share=$prefix/share/orw
+orw=$prefix/bin/orw
+export HOME="$here/home"
+
+mkdir -p "$share/jobs" "$share/results/published"
+echo ORW_ACCOUNT=site > "$share/jobs/site.conf"
+: > "$share/results/published/older"
+run make -s -C "$ORW_ROOT" install-built BUILD="$BUILD" PREFIX="$prefix" SHARED=no
+is "$status" 0 "make install, over an earlier one: $err"
+is "$(find "$share/results" -name older)" "" "whose evidence is gone"
+is "$(find "$share/data/models" -mindepth 1 -type d)" "" "fetched models stay behind"
+: > file
+fails "file: cannot be written, expected a PREFIX of yours" "a prefix that cannot be written" env -C "$ORW_ROOT" scripts/install.sh '' "$here/file/orw"
+
+version=$(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff")
+for program in "$prefix"/bin/* "$ORW_ROOT/reproduce.sh" "$ORW_ROOT/jobs/submit.sh"; do
+    like "$("$program" --version)" "^${program##*/} $version (..*)$" "${program##*/} --version"
+done
+is "$("$orw" sample --version)" "$("$orw" --version)" "and so a command's"
+is "$("$orw" home)" "$share" "orw home"
+
+# ---- pages
+
+is "$(find "$share" -name '*.md' -exec perl "$ORW_ROOT/tests/reproduce/links.pl" {} + 2>&1)" "" "no installed page has a dead link"
+is "$(cat "$share/README.md" "$share"/docs/*.md "$share"/experiments/*/*.md "$prefix"/share/man/man1/* | grep -v 'source tree' |
+    grep -E 'build/bin/[a-z]|\./reproduce\.sh|jobs/submit\.sh|data/fetch |^make (build|install|check)')" "" "or a command that only the source has"
+cat > "$share/page.md" << 'END'
+`./reproduce.sh verify` and `make lint`; [gone](src/a.c), [there](LICENSE).
+```sh
+make build
+build/bin/theory experiments/theory/smoke.conf --set reward=command:examples/reward.py my/examples/reward.py
+```
+END
+cat > expected << 'END'
+`orw reproduce verify` and `make lint` (in the source tree); gone (in the source tree), [there](LICENSE).
+```sh
+# in the source tree: make build
+theory /there/experiments/theory/smoke.conf --set reward=command:/there/examples/reward.py my/examples/reward.py
+```
+END
+"$ORW_ROOT/scripts/install-pages.pl" "$share" /there page.md
+is "$(cat "$share/page.md")" "$(cat expected)" "how a page is rewritten"
+
+# ---- what is missing
+
+mkdir few
+for tool in bash sh env awk grep sed dirname basename readlink realpath id sort cut perl; do ln -s "$(command -v $tool)" few; done
+fails "^orw reproduce: mpirun: not found.*MPIRUN=" "no launcher" env PATH="$here/few" "$orw" reproduce
+fails "^orw reproduce: gnuplot: not found.*orw reproduce run works without" "no gnuplot" env PATH="$here/few" MPIRUN=sh "$orw" reproduce
+fails "^orw report: $here/none: no results there" "no results" "$orw" report none
+fails "two folders" "two folders" "$orw" figures one --out two
+fails "inside the installation" "called in the installation" env -C "$share" "$orw" reproduce
+is "$(ls -d results none "$share/results/quick" 2> /dev/null)" "" "none of them has written anything"
+mv "$share/scripts" away
+fails "move an installation whole" "an installation that was moved in part" "$orw" reproduce
+mv away "$share/scripts"
+printf 'clean:\n\trm file\n' > Makefile
+run "$orw" reproduce clean
+is "$status $(ls file)" "0 file" "clean leaves a Makefile of the user's alone"
+
+# ---- downloads
+
+downloads=$HOME/.local/share/orw
+mkdir -p "$downloads/cifar10" "$downloads/models"
+for part in data_batch_1 data_batch_2 data_batch_3 data_batch_4 data_batch_5 test_batch; do
+    head -c 3073 /dev/zero > "$downloads/cifar10/$part.bin"
+done
+is "$(ORW_CIFAR10_URL=file://$here/none "$orw" fetch cifar10)" "$downloads/cifar10: CIFAR-10 is there" "orw fetch works in the user's own folder"
+cp "$share/data/models/mnist-classifier_a.h5" "$downloads/models/fetched.h5"
+run "$orw" info fetched
+is "$status" 0 "where the programs look: $err"
+
+# ---- orw submit, with a SLURM that runs each job at once, from a copy of its script, and a launcher that only takes notes
+
+mkdir slurm
+for tool in squeue sinfo scancel; do echo '#!/bin/sh' > slurm/$tool; done
+cat > slurm/sbatch << 'END'
+#!/bin/sh
+echo "$*" >> submitted
+while :; do
+    case $1 in --chdir=*) cd "${1#*=}" || exit ;; --*) ;; *) break ;; esac
+    shift
+done
+cp "$1" spooled
+shift
+SLURM_JOB_ID=1 SLURM_NTASKS=1 SLURM_ARRAY_TASK_ID=1 bash spooled "$@" >> jobs.log 2>&1
+echo 1
+END
+chmod +x slurm/*
+PATH=$here/slurm:$PATH
+like "$("$orw" submit smoke --only theory --dry-run)" --account=site "the site's settings have outlived the update"
+mkdir -p "$HOME/.config/orw"
+printf 'ORW_ACCOUNT=mine\nORW_LAUNCH="echo launched"\n' > "$HOME/.config/orw/site.conf"
+run "$orw" submit smoke --only theory --out '5%j'
+is "$status" 0 "orw submit: $err"
+like "$(cat submitted)" "--chdir=$here .*--export=ALL .*--account=mine" "jobs run where the user stands, with the user's settings, and need no login shell"
+like "$(cat submitted)" "--output=$here/5%%j/jobs/%x-%j" "a % in --out is not a pattern"
+like "$(cat jobs.log)" "^launched -n 1 $prefix/bin/theory $share/experiments/theory/smoke.conf --out $here/5%j$" "a job finds program and profile"
+like "$(cat jobs.log)" "^orw reproduce: $here/5%j: no results there" "the last one would draw"
+fails "backslash" "a folder that SLURM cannot name" "$orw" submit smoke --out 'a\b'
+fails "none.conf: cannot be read" "settings that are not there" env ORW_SITE=none.conf "$orw" submit smoke
+done_testing
