@@ -86,7 +86,7 @@ void orw_finetune_tell_changes(const orw_place *place) {
     const char *found = changes ? deciding_change(place->config, changes) : NULL;
     if (found)
         orw_warn("%s: complete, but made with a change under way,%.*s: no repetition of a run that had its settings "
-                 "from the start; remove it to have that made",
+                 "from the start; move it out of the results to have that made",
                  place->directory, (int)strcspn(found, ";\n"), found);
     orw_dictionary_destroy(&about);
 }

@@ -151,7 +151,8 @@ static orw_status load(orw_checkpoint *checkpoint, const char *path) {
 /* No generation can be read. */
 static orw_status none_left(orw_status status, const char *reason, const char *directory) {
     if (status != ORW_ERR_INPUT) return orw_error(status, "%s", reason); /* the disk's fault: the file may be whole */
-    return orw_error(status, "%s; remove %s to have it made again", reason, directory);
+    return orw_error(status, "%s; put back a copy of the file, or move %s out of the results to have it made again",
+                     reason, directory);
 }
 
 /* The file to read: ORW_CHECKPOINT, ORW_CHECKPOINT_PREVIOUS, or NULL where there is none. */

@@ -33,9 +33,11 @@ static orw_status access_list(const orw_comm *comm, hid_t *access) {
     ORW_H5(*access = H5Pcreate(H5P_FILE_ACCESS));
     bool good = H5Pset_fclose_degree(*access, H5F_CLOSE_STRONG) >= 0 &&
                 H5Pset_libver_bounds(*access, H5F_LIBVER_V18, H5F_LIBVER_V18) >= 0;
-#if H5_VERSION_GE(1, 10, 7)
+#if H5_VERSION_GE(1, 12, 1) || (H5_VERSION_GE(1, 10, 7) && !H5_VERSION_GE(1, 11, 0))
     good = good && H5Pset_file_locking(*access, false, true) >=
                        0; /* partial files are nobody else's; some file systems refuse */
+#else
+    setenv("HDF5_USE_FILE_LOCKING", "FALSE", 0); /* these versions look at it whenever they open a file */
 #endif
     if (comm) good = good && H5Pset_fapl_mpio(*access, orw_comm_mpi(comm), MPI_INFO_NULL) >= 0;
     if (good) return ORW_OK;

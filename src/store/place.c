@@ -57,7 +57,8 @@ static char *compared_part(const orw_place *place, const char *identity) {
 
 orw_status orw_place_damaged(const orw_place *place, orw_status status) {
     if (status != ORW_ERR_INPUT) return status; /* what a disk cannot read now may be whole */
-    return orw_error(status, "%s; remove %s to have it made again", orw_error_text(), place->directory);
+    return orw_error(status, "%s; put back a copy of the file, or move %s out of the results to have it made again",
+                     orw_error_text(), place->directory);
 }
 
 static bool is_same(const orw_place *place, const char *identity) {

@@ -2,6 +2,7 @@
  * file. */
 #include "h5.h"
 
+#include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -22,6 +23,40 @@ static void format_block(char block[ORW_H5_BLOCK], const char *kind, uint64_t by
              kind, bytes, digest);
 }
 
+/* HDF5's superblock of version 2, with which the data begin: where its flags and its checksum stand, and its size. */
+enum { FLAGS = 11, CHECKSUM = 44, SUPERBLOCK = 48 };
+
+static uint32_t rotate(uint32_t x, int bits) {
+    return x << bits | x >> (32 - bits);
+}
+
+/* Bob Jenkins's lookup3 hash of 44 bytes, as the file has it; HDF5 has no public function for it. */
+static uint32_t superblock_checksum(const char *superblock) {
+    static const int mixing[] = {4, 6, 8, 16, 19, 4}, ending[] = {14, 11, 25, 16, 4, 14, 24};
+    const uint32_t start = 0xdeadbeef + CHECKSUM;
+    uint32_t words[4][3] = {{0}}, h[3] = {start, start, start};
+    memcpy(words, superblock, CHECKSUM);
+    for (int row = 0; row < 4; row++) {
+        for (int k = 0; k < 3; k++) h[k] += le32toh(words[row][k]);
+        for (int k = 0; k < 6 && row < 3; k++) {
+            h[k % 3] = (h[k % 3] - h[(k + 2) % 3]) ^ rotate(h[(k + 2) % 3], mixing[k]);
+            h[(k + 2) % 3] += h[(k + 1) % 3];
+        }
+    }
+    for (int k = 0; k < 7; k++) h[(k + 2) % 3] = (h[(k + 2) % 3] ^ h[(k + 1) % 3]) - rotate(h[(k + 1) % 3], ending[k]);
+    return htole32(h[2]);
+}
+
+/* HDF5 marks a file while a program has it open for writing, and the mark stays if that program is killed. The content
+ * is as it was: the digest is taken as if the file had been closed. */
+static void unmark(char superblock[SUPERBLOCK]) {
+    uint32_t sum = superblock_checksum(superblock);
+    if (!superblock[FLAGS] || memcmp(superblock + CHECKSUM, &sum, sizeof sum) != 0) return;
+    superblock[FLAGS] = 0;
+    sum = superblock_checksum(superblock);
+    memcpy(superblock + CHECKSUM, &sum, sizeof sum);
+}
+
 /* Digest of the kind and of everything after the block; `bytes` counts the block too. */
 static orw_status digest_rest(int handle, const char *path, const char *kind, uint64_t *bytes, uint64_t *digest) {
     orw_status status = ORW_OK;
@@ -38,6 +73,7 @@ static orw_status digest_rest(int handle, const char *path, const char *kind, ui
         if (got < 0 && errno == EINTR) continue;
         if (got < 0) status = orw_error(ORW_ERR_SYSTEM, "%s: cannot be read: %s", path, strerror(errno));
         if (got <= 0) break;
+        if (*bytes == ORW_H5_BLOCK && got >= SUPERBLOCK) unmark(buffer);
         XXH64_update(state, buffer, (size_t)got);
         *bytes += (uint64_t)got;
     }
@@ -85,8 +121,9 @@ static orw_status check(int handle, const char *path, char kind[ORW_H5_KIND]) {
         return refuse(path, block, (size_t)got);
     ORW_CALL(digest_rest(handle, path, kind, &bytes, &digest));
     if (got < ORW_H5_BLOCK || bytes != said)
-        return orw_error(ORW_ERR_INPUT, "%s: damaged: %" PRIu64 " bytes, expected %" PRIu64, path,
-                         got < ORW_H5_BLOCK ? (uint64_t)got : bytes, said);
+        return orw_error(ORW_ERR_INPUT, "%s: damaged: %" PRIu64 " bytes, expected %" PRIu64 "%s", path,
+                         got < ORW_H5_BLOCK ? (uint64_t)got : bytes, said,
+                         bytes > said ? " (if another program has added to it, h5py and h5dump still read it)" : "");
     format_block(expected, kind, bytes, digest);
     if (memcmp(block, expected, ORW_H5_BLOCK) != 0)
         return orw_error(ORW_ERR_INPUT,
@@ -98,9 +135,9 @@ static orw_status check(int handle, const char *path, char kind[ORW_H5_KIND]) {
 orw_status orw_h5_check(const char *path, char kind[ORW_H5_KIND]) {
     struct stat about;
     int handle = open(path, O_RDONLY | O_CLOEXEC);
-    if (handle < 0)
-        return orw_error(errno == EIO ? ORW_ERR_SYSTEM : ORW_ERR_INPUT, "%s: cannot be opened: %s", path,
-                         strerror(errno));
+    if (handle < 0) /* where the system refuses, the file may be whole: nobody is to take it for damaged */
+        return orw_error(errno != ENOENT && errno != ENOTDIR && errno != ENAMETOOLONG ? ORW_ERR_SYSTEM : ORW_ERR_INPUT,
+                         "%s: cannot be opened: %s", path, strerror(errno));
     orw_status status;
     if (fstat(handle, &about) != 0 || !S_ISREG(about.st_mode))
         status = orw_error(ORW_ERR_INPUT, "%s: is not a regular file", path);
