@@ -5,7 +5,7 @@
 # first that failed, after which none is begun and the others are asked to stop, or 75 where a signal asked for it. USR1 is passed on;
 # TERM ends the others at once, as mpirun does.
 abreast() {
-    local most=$1 next=0 status=0 one asked=0 done=0 process lines
+    local most=$1 next=0 status=0 one asked=0 done=0 process lines slot
     local -A busy=()
     mapfile -t lines <<< "$2"
     shift 2
@@ -15,9 +15,11 @@ abreast() {
     trap '' INT
     while :; do
         while [ ${#busy[@]} -lt "$most" ] && [ $asked -eq 0 ] && [ $status -eq 0 ] && [ $next -lt ${#lines[@]} ]; do
+            slot=0 # the lowest that is free: a reward's program chooses its GPU by it
+            while [[ " ${busy[*]-} " == *" $slot "* ]]; do slot=$((slot + 1)); done
             # shellcheck disable=SC2086 # options are words
-            "$@" ${lines[$next]} < /dev/null &
-            busy[$!]=$next
+            ORW_LOCAL_RANK=$slot "$@" ${lines[$next]} < /dev/null &
+            busy[$!]=$slot
             next=$((next + 1))
         done
         [ ${#busy[@]} -gt 0 ] || break

@@ -123,7 +123,8 @@ orw_status orw_cpu_prepare(int argc, char **argv) {
     ORW_CALL(choose_isa(&isa));
     if (argc < 1) return ORW_OK; /* nothing to start again */
 
-    setenv("OPENBLAS_NUM_THREADS", "1", 0);
+    /* In a reward's NumPy it would overrule the threads that the user has asked for. */
+    if (!getenv("OMP_NUM_THREADS")) setenv("OPENBLAS_NUM_THREADS", "1", 0);
     setenv("OMP_NUM_THREADS", "1", 0);
     if (openblas_get_corename && !getenv("OPENBLAS_CORETYPE") && !getenv(restarted)) {
         const char *core = openblas_get_corename();

@@ -186,6 +186,8 @@ static bool print(const orw_rewards *rewards, const measures *m) {
         if (whole)
             orw_warn("%s: no image has more than %.2g: are these the bytes of integers? expected 32-bit reals", name,
                      most);
+        if (!whole && m->count - m->not_finite[c] > 1 && m->minimum[c] == m->maximum[c])
+            orw_warn("%s: is %g for every image: nothing can be learnt from a constant reward", name, m->minimum[c]);
         good = good && !whole && m->not_finite[c] == 0 && m->repeat[c] == 0 && m->others[c] <= tolerance;
     }
     return good;

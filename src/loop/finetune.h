@@ -113,6 +113,7 @@ typedef struct orw_finetune_state {
     int64_t evaluations_before; /* at the round's beginning */
     double flow, w2, norm, left_out, loss_evaluations; /* sums over the round's updates */
     bool warned;
+    bool told_constant[ORW_MOST_REWARDS];
     double phase[ORW_PHASES], phase_started, began;
     orw_work work;
     orw_table *metrics, *evaluation, *timing; /* the work's */

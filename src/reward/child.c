@@ -14,7 +14,7 @@
 #include <time.h>
 #include <unistd.h>
 
-extern char **environ;
+#include "surroundings.h"
 
 enum { TO, FROM, ERRORS, PIPES }; /* its standard input, output and errors */
 enum { LONGEST_LINE = 600 };      /* an error's text holds it */
@@ -29,6 +29,7 @@ struct orw_child {
     /* Of its errors the line that grows, and the last whole one, or the beginning of one that was too long. */
     char line[LONGEST_LINE + 4], last[LONGEST_LINE + 4];
     size_t length;
+    bool interrupted;       /* see orw_child_interrupted */
     bool goes_on, returned; /* the line began before `line`; a carriage return came last */
 };
 
@@ -51,36 +52,12 @@ static bool make_pipe(int ends[2]) {
     return ends[0] >= 0 && ends[1] >= 0;
 }
 
-/* The environment without what a launcher says to this process, Open MPI's ranks by settings of its own, too: a child
- * that is an MPI program itself is none of ours. Python holds back what is printed to a pipe until there is a lot of
- * it: what does not belong among the answers is to be seen at the first trial, not after hours. */
-static char **own_environment(void) {
-    static const char *const not [] = {"PMIX_", "PMI_", "OMPI_COMM_WORLD_", "OMPI_MCA_ess", "OMPI_MCA_orte_"};
-    static char unbuffered[] = "PYTHONUNBUFFERED=1";
-    size_t count = 0, kept = 0;
-    while (environ[count]) count++;
-    char **own = malloc((count + 2) * sizeof *own);
-    for (size_t i = 0; own && i < count; i++) {
-        bool passes = true;
-        for (size_t k = 0; k < sizeof not / sizeof *not ; k++)
-            passes = passes && strncmp(environ[i], not [k], strlen(not [k])) != 0;
-        if (passes) own[kept++] = environ[i];
-    }
-    if (own && !getenv("PYTHONUNBUFFERED")) own[kept++] = unbuffered;
-    if (own) own[kept] = NULL;
-    return own;
-}
-
-/* A process group of its own, and deaf to SIGTERM and SIGUSR1: launchers and batch systems send these to every process
- * of a job, and the round that is under way still needs its rewards. */
+/* A process group of its own, and no signal blocked or ignored: its own children would inherit that, and it could not
+ * end them. */
 static int set_attributes(posix_spawnattr_t *attributes) {
     sigset_t ordinary, blocked;
-    sigemptyset(&ordinary);
-    sigaddset(&ordinary, SIGPIPE);
-    sigaddset(&ordinary, SIGCHLD);
+    sigfillset(&ordinary);
     sigemptyset(&blocked);
-    sigaddset(&blocked, SIGTERM);
-    sigaddset(&blocked, SIGUSR1);
     int failed =
         posix_spawnattr_setflags(attributes, POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETSIGMASK);
     failed = failed ? failed : posix_spawnattr_setpgroup(attributes, 0);
@@ -92,7 +69,7 @@ static int set_attributes(posix_spawnattr_t *attributes) {
 static int spawn(orw_child *child, char *const *words, const int theirs[PIPES]) {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
-    char **own = own_environment();
+    char **own = orw_reward_environment();
     int failed = own ? posix_spawn_file_actions_init(&actions) : ENOMEM;
     if (failed) {
         free(own);
@@ -125,7 +102,9 @@ orw_status orw_child_start(const char *name, char *const *words, orw_child **chi
         theirs[p] = ends[p == TO ? 0 : 1];
         if (!failed && fcntl(made->pipe[p], F_SETFL, O_NONBLOCK) != 0) failed = errno;
     }
+    const orw_binding binding = orw_binding_loosen();
     if (!failed) failed = spawn(made, words, theirs);
+    orw_binding_restore(&binding);
     for (int p = 0; p < PIPES; p++) close_end(&theirs[p]);
     if (!failed) {
         orw_signals_take_along(made->pid, true);
@@ -284,6 +263,9 @@ static orw_status ended_early(orw_child *child, const exchange *now) {
     char what[160], end[64];
     has_ended(child, patience);
     describe_end(child, end);
+    /* A shell tells the signal by its status; a program that catches it ends as it likes. */
+    const int by = WIFSIGNALED(child->status) ? WTERMSIG(child->status) : WEXITSTATUS(child->status) - 128;
+    child->interrupted = by == SIGTERM || by == SIGUSR1 || orw_signals_asked();
     snprintf(what, sizeof what, "it %s after %zu of %d answers", end, now->got / 4 ? now->got / 4 - 1 : 0, now->count);
     return give_up(child, what);
 }
@@ -386,4 +368,8 @@ orw_status orw_child_ask(orw_child *child, const void *request, size_t bytes, in
     free(now.answer);
     if (status != ORW_OK) kill_now(child);
     return status;
+}
+
+bool orw_child_interrupted(const orw_child *child) {
+    return child && child->interrupted;
 }

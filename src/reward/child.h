@@ -13,6 +13,8 @@ orw_status orw_child_start(const char *name, char *const *words, orw_child **chi
  * use. */
 orw_status orw_child_ask(orw_child *child, const void *request, size_t bytes, int count, float *answers,
                          double seconds);
+/* Did the last request fail because a signal that stops jobs ended the child? Accepts NULL. */
+bool orw_child_interrupted(const orw_child *child);
 /* Closes its input, waits a little for its end, and ends it. Accepts NULL. */
 void orw_child_end(orw_child **child);
 

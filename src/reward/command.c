@@ -186,17 +186,29 @@ static orw_status check_files(const command *me) {
     return ORW_OK;
 }
 
+static orw_status ask(command *me, const uint8_t *request, size_t bytes, int count, float *reward) {
+    const bool starts = !me->child;
+    if (starts) ORW_CALL(orw_child_start(me->name, me->words, &me->child));
+    ORW_CALL(orw_child_ask(me->child, request, bytes, count, reward, me->timeout));
+    return starts ? check_files(me) : ORW_OK;
+}
+
 static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward) {
     command *me = self->state;
     uint8_t *request = NULL;
     size_t bytes = 0;
     (void)tape;
-    const bool starts = !me->child;
-    if (starts) ORW_CALL(orw_child_start(me->name, me->words, &me->child));
     ORW_CALL(make_request(me, samples, &request, &bytes));
-    orw_status status = orw_child_ask(me->child, request, bytes, samples->count, reward, me->timeout);
+    orw_status status = ask(me, request, bytes, samples->count, reward);
+    /* Batch systems send SIGUSR1, then SIGTERM, to every process of a job; the round under way still needs its rewards.
+     */
+    for (int again = 0; again < 2 && orw_child_interrupted(me->child); again++) {
+        orw_log("%s; it is started again", orw_error_text());
+        orw_child_end(&me->child);
+        status = ask(me, request, bytes, samples->count, reward);
+    }
     free(request);
-    return status == ORW_OK && starts ? check_files(me) : status;
+    return status;
 }
 
 /* A folder may hold a module or all of somebody's pictures: what of it counts, its user says. */

@@ -10,6 +10,7 @@
 
 #include "orw/reward_plugin.h"
 #include "outside.h"
+#include "surroundings.h"
 
 const orw_option orw_plugin_options[] = {{.key = NULL}}; /* no key of its own */
 
@@ -132,6 +133,7 @@ static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored
     char *texts = NULL;
     (void)tape;
     at_work = me->path;
+    const orw_binding binding = orw_binding_loosen(); /* for the threads that it starts */
     orw_status status = me->library ? ORW_OK : load(me);
     if (status == ORW_OK) status = orw_reward_captions(me->host, samples, &texts);
     const char **captions = malloc((count + 1) * sizeof *captions), *at = texts;
@@ -144,6 +146,7 @@ static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored
         if (at) at += strlen(at) + 1;
     }
     if (status == ORW_OK) status = ask(me, samples, texts ? captions : NULL, index, reward);
+    orw_binding_restore(&binding);
     at_work = NULL;
     free(index);
     free(captions);

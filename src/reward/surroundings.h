@@ -1,0 +1,20 @@
+/* surroundings.h - private: what a reward of the user's takes over from its rank: the environment and the cores. */
+#ifndef ORW_REWARD_SURROUNDINGS_H
+#define ORW_REWARD_SURROUNDINGS_H
+
+#include <sched.h>
+#include <stdbool.h>
+
+/* The environment of a reward's program, with ORW_RANK and ORW_LOCAL_RANK. One block for free(); NULL: no memory. */
+char **orw_reward_environment(void);
+
+/* mpirun binds a rank to one core, and whatever the rank starts inherits that. Between these two calls this thread may
+ * use all of its launcher's cores, if the ranks leave some idle or OMP_NUM_THREADS asks for more than the rank has. */
+typedef struct orw_binding {
+    bool loosened;
+    cpu_set_t before;
+} orw_binding;
+orw_binding orw_binding_loosen(void);
+void orw_binding_restore(const orw_binding *binding);
+
+#endif
