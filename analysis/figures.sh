@@ -34,9 +34,11 @@ fi
 case $ORW in /*) ;; *) ORW=$root/$ORW ;; esac
 . "$root/analysis/lib.sh"
 . "$root/analysis/runs.sh"
+. "$root/analysis/afterwards.sh"
 
 draw_experiment() {
     mkdir -p "$figures" "$data"
+    [ ! -d "$results/published" ] || cp -R "$results/published/." "$data" # scripts/beside-published.sh; tables of one's own replace them
     # shellcheck disable=SC1091
     . "$scripts/figures.sh"
     # shellcheck disable=SC1091

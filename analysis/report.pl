@@ -1,15 +1,18 @@
 #!/usr/bin/env perl
-# report.pl --out OUT --profile NAME [--published DIR|none] - OUT/report.html (one self-contained file) and OUT/claims.tsv, from what
+# report.pl --out OUT --profile NAME [--published DIR|none] [--rules VERSION] - OUT/report.html (one self-contained file) and OUT/claims.tsv, from what
 # figures.sh left in OUT/figures. It computes nothing but the verdicts; every number comes from a table that `orw export` printed. DIR
 # holds the published evidence (default results/published beside analysis/): verdicts on claims are its, numbers stand beside its.
+# VERSION: of the rules; by default the newest, and for published tables the one that they name.
 use strict;
 use warnings;
 use FindBin;
 use lib $FindBin::Bin, "$FindBin::Bin/perl";
-use Orw::Compare qw(evidence_profiles published_claims published_verdicts agreement COLUMNS);
+use Orw::Compare qw(evidence_profiles published_tables published_claims published_verdicts agreement COLUMNS);
 use Orw::Experiments qw(experiments);
 use Orw::Figures;
+use Orw::Losses qw(LOSSES loss_in_words judge_both);
 use Orw::Page qw(markup element table unfold verdict show range page spark strip);
+use Orw::Rules qw(NEWEST version_named version_of);
 use Orw::Runs qw(listed_runs other_settings data_set provenance_of);
 use Orw::Tables qw(read_table read_list read_provenance column number last_of tables_below);
 use Orw::Text qw(escape printable quoted warning warnings_of);
@@ -17,14 +20,15 @@ use Orw::Convergence;
 use Orw::Verdicts;
 use theory::claims;
 
-my ($out, $profile, $published) = ('', '', "$FindBin::Bin/../results/published");
+my ($out, $profile, $published, $rules) = ('', '', "$FindBin::Bin/../results/published");
 while (@ARGV) {
     my $option = shift @ARGV;
-    fail("$option: found no value, expected one") if $option =~ /^--(out|profile|published)$/ && !@ARGV;
+    fail("$option: found no value, expected one") if $option =~ /^--(out|profile|published|rules)$/ && !@ARGV;
     if    ($option eq '--out')       { $out       = shift @ARGV }
     elsif ($option eq '--profile')   { $profile   = shift @ARGV }
     elsif ($option eq '--published') { $published = shift @ARGV }
-    else { fail("unknown argument $option: expected --out OUT --profile NAME [--published DIR|none]") }
+    elsif ($option eq '--rules')     { $rules     = eval { version_named(shift @ARGV, '--rules') } // fail($@) }
+    else { fail("unknown argument $option: expected --out OUT --profile NAME [--published DIR|none] [--rules VERSION]") }
 }
 fail("--out: found '$out', expected a folder that figures.sh has filled") unless $out ne '' && -d "$out/figures";
 fail("--profile: found none, expected the one that figures.sh was given") if $profile eq '';
@@ -45,7 +49,7 @@ my $theirs = $published ne 'none' && -f "$published/$profile/claims.tsv" ? publi
 
 my $drawn = Orw::Figures->new($out, $profile);
 my @sweeps = sweeps();
-my $theory = theory::claims::judge("$out/figures/data/theory");
+my $theory = judged('theory', \&theory::claims::judge);
 my @rows = ((map { @{ $_->{judged}{rows} } } @sweeps), @{ $theory->{rows} });
 my @untested = untested(@rows);
 push @rows, @untested;
@@ -60,10 +64,10 @@ exit 0;
 sub untested {
     my %told = map { $_->{claim} => 1 } grep { $_->{quantity} eq 'the whole claim' } @_;
     return map { { claim => $_->[0], quantity => 'the whole claim', setting => 'all', n => 0, verdict => 'not tested', dataset => '-',
-            reason => 'no run in these results tests it' } } grep { !$told{ $_->[0] } } @claims;
+            (map { $_ => 'not tested' } LOSSES), reason => 'no run in these results tests it' } } grep { !$told{ $_->[0] } } @claims;
 }
 
-sub fail { print STDERR 'report.pl: ' . printable($_[0]) . "\n"; exit 2 }
+sub fail { print STDERR 'report.pl: ' . printable($_[0] =~ s/\n\z//r) . "\n"; exit 2 }
 
 sub tsv {
     my ($path) = @_;
@@ -71,22 +75,31 @@ sub tsv {
     return [ map { chomp; [ split /\t/, $_, -1 ] } grep { !/^#/ && /\S/ } <$file> ];
 }
 
+sub judged {
+    my ($experiment, $judge) = @_;
+    my $data = "$out/figures/data/$experiment";
+    local $Orw::Rules::IN_FORCE = $rules // eval { version_of($data) } // fail($@);
+    my $judged = judge_both($data, sub { $judge->($data, \%paper) });
+    $_->{experiment} = $experiment for @{ $judged->{rows} };
+    return $judged;
+}
+
 # The experiments that are sweeps of runs, as far as they were run: where their tables are, their verdicts, what their runs share.
 sub sweeps {
     my @all = experiments();
     my @run = grep { -d "$out/figures/data/$_->{name}" } @all;
     @run = ($all[0]) unless @run;
+    my $there = $published eq 'none' ? undef : published_tables("$published/$profile");
     for my $sweep (@run) {
         $sweep->{data} = "$out/figures/data/$sweep->{name}";
         $sweep->{provenance} = [ provenance($sweep->{data}) ];
         $sweep->{dataset} = 'unknown data set';
         for my $pair (@{ $sweep->{provenance} }) { $sweep->{dataset} = data_set($pair->[1]) // $sweep->{dataset} if $pair->[0] eq 'data.train' }
-        $sweep->{judged} = $sweep->{judge}->($sweep->{data}, \%paper);
-        $sweep->{others} = [ $published eq 'none' ? () : other_settings($sweep->{data}, "$published/$profile/figures/data/$sweep->{name}") ];
+        $sweep->{judged} = judged(@$sweep{qw(name judge)});
+        $sweep->{others} = [ $there ? other_settings($sweep->{data}, "$there/$sweep->{name}") : () ];
         $sweep->{copied} = @{ (read_list("$sweep->{data}/copied.tsv", 'name') || { rows => [] })->{rows} };
         for my $row (@{ $sweep->{judged}{rows} }) {
             $row->{dataset} //= $sweep->{dataset};
-            $row->{experiment} = $sweep->{name};
             $row->{copied} = $sweep->{copied};
             $row->{others} = @{ $sweep->{others} };
         }
@@ -116,7 +129,7 @@ sub claims_tsv {
     for my $row (@_) {
         my $other = $row->{published} || {};
         my @cells = (map({ show($row->{$_}) } qw(claim quantity setting paper ours low high)), $row->{n} // 0, @$row{qw(verdict dataset)},
-            $profile, map({ show($other->{$_}) } qw(ours low high)), $row->{agreement});
+            $profile, map({ show($other->{$_}) } qw(ours low high)), $row->{agreement}, map { $_ // '-' } @$row{ qw(experiment rules), LOSSES, 'mark' });
         tr/\x00-\x1f\x7f/ / for @cells;
         push @lines, join("\t", @cells) . "\n";
     }
@@ -164,14 +177,7 @@ sub summary {
     $seconds += $_->[1] for times_of_stages();
     my %agree;
     $agree{ $_->{agreement} }++ for @rows;
-    my (%verdicts, @claims);
-    for my $whole (sort { $a->{claim} =~ s/\D//gr <=> $b->{claim} =~ s/\D//gr } grep { $_->{quantity} eq 'the whole claim' } @rows) {
-        my ($verdict) = verdicts_on($whole);
-        push @claims, "<a href=\"#" . claim_id($whole) . '">' . ${ verdict($verdict, $whole->{claim}) } . '</a>';
-        $verdicts{$verdict}++;
-    }
-    my @html = ('<p class=all>', join(' ', @claims), '</p>', element('p class=quiet', defined $evidence ? 'Claims by published verdict: ' : 'Claims by verdict: ',
-        join ', ', map { "$verdicts{$_} $_" } sort { $verdicts{$b} <=> $verdicts{$a} || $a cmp $b } keys %verdicts), "<p>Fan et al., <i>Online Reward-Weighted Fine-Tuning of Flow Matching with Wasserstein Regularization</i>, ICLR 2025 ",
+    my @html = (overview(), "<p>Fan et al., <i>Online Reward-Weighted Fine-Tuning of Flow Matching with Wasserstein Regularization</i>, ICLR 2025 ",
         "(<a href=\"https://arxiv.org/abs/2502.06061\">arXiv 2502.06061</a>), claim by claim.</p>\n",
         element('p', "$count{runs} complete runs", $count{copied} ? ", $count{copied} of them published ones that were put beside," : '', (map { " on $_" } sort keys %cpu), $seconds ? sprintf(', %s in all', duration($seconds)) : '',
             '. Numbers are means over seeds at the last evaluation, with 95 % t intervals.'));
@@ -191,15 +197,43 @@ sub summary {
 
 sub duration { my ($s) = @_; return $s < 90 ? sprintf '%.0f s', $s : $s < 5400 ? sprintf '%.0f min', $s / 60 : sprintf '%.1f h', $s / 3600 }
 
-# What the report says of a claim: the published evidence's verdict where there is some, of the same experiment if one was run here; what these
-# runs alone say; and the evidence's data set, if it is another one.
-sub verdicts_on {
+# The line whose verdicts the report gives for a claim: the published evidence's where there is some, of the same experiment if one was run here.
+sub deciding {
     my ($whole) = @_;
-    return ($whole->{verdict}, $whole->{verdict}) unless defined $evidence;
+    return $whole unless defined $evidence;
     my ($there) = grep { defined } map { $judged_there->{$_} } "$whole->{claim}|$whole->{dataset}",
         defined $whole->{experiment} ? "$whole->{claim}|$whole->{experiment}" : $whole->{claim};
-    return ('not published', $whole->{verdict}, '') unless $there;
-    return ($there->{verdict}, $whole->{verdict}, $there->{dataset} eq $whole->{dataset} ? '' : ", on $there->{dataset}");
+    return $there // { map { $_ => 'not published' } LOSSES };
+}
+
+sub is_marked { return ($_[0]{mark} // '-') ne '-' }
+sub rules_of { my ($whole) = @_; return $whole->{rules} ? " (rules $whole->{rules}" . (is_marked($whole) ? "; † $whole->{mark})" : ')') : '' }
+
+# All claims in a line for each loss.
+sub overview {
+    my @whole = sort { $a->{claim} =~ s/\D//gr <=> $b->{claim} =~ s/\D//gr } grep { $_->{quantity} eq 'the whole claim' } @rows;
+    my @html;
+    for my $loss (LOSSES) {
+        my (%count, @claims);
+        for my $whole (@whole) {
+            my $verdict = deciding($whole)->{$loss};
+            my $words = $whole->{claim} . ($verdict ne 'not tested' && is_marked(deciding($whole)) ? ' †' : '');
+            push @claims, '<a href="#' . claim_id($whole) . '">' . ${ verdict($verdict, $words) } . '</a>';
+            $count{$verdict}++;
+        }
+        push @html, "<p class=all>@claims<br>", element('span class=quiet', ucfirst loss_in_words($loss), defined $evidence ? ', as published: ' : ': ',
+            join ', ', map { "$count{$_} $_" } sort { $count{$b} <=> $count{$a} || $a cmp $b } keys %count), '</p>';
+    }
+    return @html;
+}
+
+sub two_verdicts {
+    my ($whole) = @_;
+    my $there = deciding($whole);
+    my $told = $there == $whole ? $whole->{reason} : "here: $whole->{paper_loss} / $whole->{control_variate}";
+    $told = 'as published' . ($there->{dataset} eq $whole->{dataset} ? '' : ", on $there->{dataset}") . rules_of($there) . "; $told" if $there->{profile};
+    return ('<div class=both>', (map { '<div>' . element('div class=say', loss_in_words($_)) . ${ verdict($there->{$_}) } . '</div>' } LOSSES), '</div>',
+        element('div class=say', $told, rules_of($whole)));
 }
 
 sub claim_id { my ($whole) = @_; return escape(($whole->{dataset} =~ /^(\w[\w.:-]*)\z/ ? "$1-" : '') . $whole->{claim}) }
@@ -207,8 +241,7 @@ sub claim_id { my ($whole) = @_; return escape(($whole->{dataset} =~ /^(\w[\w.:-
 # A claim: what is said, the verdict, a curve, samples; its numbers unfold.
 sub claim_line {
     my ($whole, $curve, $sheets, @lines) = @_;
-    my ($verdict, $here, $elsewhere) = verdicts_on($whole);
-    my @verdicts = (${ verdict($verdict) }, '<div class=say>', escape(defined $evidence ? ($verdict eq 'not published' ? '' : "as published$elsewhere; ") . "here: $here" : $whole->{reason}), '</div>');
+    my @verdicts = two_verdicts($whole);
     my @numbers = table([ 'quantity', 'setting', 'paper', 'ours', 'interval', 'n', 'verdict', 'published', 'interval', '', 'why' ],
         map { [ @$_{qw(quantity setting)}, show($_->{paper}), show($_->{ours}), range($_), $_->{n}, verdict($_->{verdict}),
                 $_->{published} ? (show($_->{published}{ours}), range($_->{published})) : ('-', '-'), verdict($_->{agreement}), $_->{reason} ] } @lines);
@@ -422,6 +455,8 @@ sub phases {
 sub section_rules {
     return <<"END";
 <h2>How verdicts are made</h2>
+<p>A claim has one verdict for the paper's loss and one with the control variate, each from its own runs. It names its version of the rules; the newest
+is @{[ NEWEST ]}. A rule that was set after its results is marked † until seeds from $Orw::Rules::FRESH on decide.</p>
 <p><i>Reproduced</i> needs at least $Orw::Verdicts::SEEDS seeds and a 95 % interval that supports the statement as a whole;
 <i>partly</i> means that only part of it holds; <i>unclear</i> that the interval holds values for it and against it; <i>not reproduced</i> that
 it speaks against it as a whole; <i>suspect</i> that the number holds, or may hold, on samples that have lost what makes them images: the
@@ -433,7 +468,7 @@ rise of alpha = 0; converged that the reward changes by less than
 $Orw::Convergence::THRESHOLD of the base model's standard deviation over the last $Orw::Convergence::WINDOW of the updates. A number <i>agrees</i> with the published one if Student's
 test for two groups of runs with one standard deviation finds no difference at 95 %; a single run may be off by as much as single
 published runs are; else it <i>differs</i>. The paper's values were read off plots (about &plusmn;0.01) after more updates of larger models:
-other profiles than <code>paper</code> show them for orientation. A verdict holds for its data set and its profile. <code>analysis/README.md</code> has
+other profiles than <code>paper</code> show them for orientation. A verdict holds for its data set and its profile. <code>docs/results.md</code> has
 the rules in full, <code>claims.tsv</code> these tables for machines, <code>figures/data</code> every number behind the figures.</p>
 END
 }

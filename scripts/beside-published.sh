@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# beside-published.sh PROFILE/EXPERIMENT OUT - puts the published runs of an experiment into the results in OUT, as tables, so that they are drawn
+# beside-published.sh PROFILE[/EXPERIMENT] OUT - puts the published runs of an experiment, or of all, into the results in OUT, as tables, so that they are drawn
 # and judged beside one's own: a new method beside orw, raft and the others without running those. Runs that OUT has stay as they are; published
-# runs of two profiles do not go together where they have one name.
+# runs of two profiles do not go together where they have one name. All are then judged by the published version of the rules.
 #
 #   scripts/beside-published.sh methods/target_image results/mine
 #   ./reproduce.sh figures --profile methods --out results/mine
@@ -14,37 +14,50 @@ die() {
 }
 [ $# -eq 2 ] || die "found $# arguments, expected PROFILE/EXPERIMENT OUT"
 root=$(cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.." && pwd)
-profile=${1%%/*} experiment=${1##*/}
-figures=$root/results/published/$profile/figures
-tables=$figures/data/$experiment
-[ "$profile/$experiment" = "$1" ] && [ -f "$tables/runs.tsv" ] \
-    || die "found '$1', expected one of $(cd "$root/results/published" && printf '%s\n' */figures/data/*/runs.tsv | sed 's,/figures/data/,/,; s,/runs.tsv$,,' | paste -sd ' ')"
+# shellcheck source=scripts/published.sh
+. "$root/scripts/published.sh"
+profile=${1%%/*}
+published=$root/results/published/$profile
+[[ $1 =~ ^[a-z]+(/[a-z0-9_]+)?$ && (-f $root/results/published/$1.tar.gz || -f $root/results/published/$1/claims.tsv) ]] \
+    || die "found '$1', expected one of $(cd "$root/results/published" && printf '%s\n' */*.tar.gz | sed 's,\.tar\.gz$,,' | paste -sd ' ')"
 case $2 in -*) set -- "$1" "./$2" ;; esac
 [ -d "$2" ] || die "$2: no such folder, expected the results of a run"
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+unpack_tables "$published" "$scratch"
 
-count=0
-aside=$2/$experiment/published.partial # no run, should we be cut off
-mkdir -p "$2/$experiment/runs" 2> /dev/null && [ -w "$2/$experiment/runs" ] || die "$2: cannot be written to"
-while IFS=$'\t' read -r run _ _ _ complete; do
-    to=$2/$experiment/runs/$run
-    [ "$complete" != yes ] || [ ! -f "$to/provenance.tsv" ] || [ -f "$to/run.h5" ] || cmp -s "$to/provenance.tsv" "$tables/runs/$run/provenance.tsv" \
-        || die "$to: published, but of another profile than $profile, expected another folder"
-done < "$tables/runs.tsv"
-while IFS=$'\t' read -r run _ _ _ complete; do
-    to=$2/$experiment/runs/$run
-    [[ $run != '#'* ]] && [ "$complete" = yes ] || continue
-    [ ! -f "$to/run.h5" ] || printf '%s: yours stays, the published one is left out\n' "$to" >&2
-    [ ! -e "$to" ] || continue
-    rm -rf "$aside"
-    mkdir -p "$aside/samples"
-    cp "$tables/runs/$run"/*.tsv "$aside/"
-    sheet=$figures/../samples/$experiment/$run.png
-    [ ! -f "$sheet" ] || cp "$sheet" "$aside/samples/sheet.png"
-    mv "$aside" "$to"
-    count=$((count + 1))
-done < "$tables/runs.tsv"
-# The base model's samples, where there are none of one's own.
-sheet=$figures/../samples/$experiment/base.png
-base=$2/$experiment/runs/base
-if [ -f "$sheet" ] && [ ! -e "$base" ]; then mkdir -p "$base/samples" && cp "$sheet" "$base/samples/sheet.png"; fi
-printf '%s/%s: %d published runs beside %s\n' "$2" "$experiment" "$count" "those that are there"
+put_runs() { # put_runs TABLES RESULTS
+    local aside=$2/published.partial samples=$published/samples/${1##*/} count=0 run runs to # aside: no run, should we be cut off
+    runs=$(awk -F '\t' '$5 == "yes" { print $1 }' "$1/runs.tsv")
+    mkdir -p "$2/runs"
+    for run in $runs; do
+        to=$2/runs/$run
+        [ ! -f "$to/provenance.tsv" ] || [ -f "$to/run.h5" ] || cmp -s "$to/provenance.tsv" "$1/runs/$run/provenance.tsv" \
+            || die "$to: published, but of another profile than $profile, expected another folder"
+    done
+    for run in $runs; do
+        to=$2/runs/$run
+        [ ! -f "$to/run.h5" ] || printf '%s: yours stays, the published one is left out\n' "$to" >&2
+        [ ! -e "$to" ] || continue
+        rm -rf "$aside"
+        mkdir -p "$aside/samples"
+        cp "$1/runs/$run"/*.tsv "$aside/"
+        [ ! -f "$1/others/$run.tsv" ] || cp "$1/others/$run.tsv" "$aside/others.tsv"
+        [ ! -f "$samples/$run.png" ] || cp "$samples/$run.png" "$aside/samples/sheet.png"
+        mv "$aside" "$to"
+        count=$((count + 1))
+    done
+    # The base model's samples, where there are none of one's own.
+    if [ -f "$samples/base.png" ] && [ ! -e "$2/runs/base" ]; then mkdir -p "$2/runs/base/samples" && cp "$samples/base.png" "$2/runs/base/samples/sheet.png"; fi
+    printf '%s: %d published runs beside those that are there\n' "$2" "$count"
+}
+
+for tables in "$scratch"/*; do
+    experiment=${tables##*/}
+    [ "$1" = "$profile" ] || [ "$1" = "$profile/$experiment" ] || continue
+    { mkdir -p "$2/$experiment" 2> /dev/null && [ -w "$2/$experiment" ]; } || die "$2: cannot be written to"
+    [ ! -f "$tables/runs.tsv" ] || put_runs "$tables" "$2/$experiment"
+    # What belongs to no run: the version of the rules, tables of the base model and the judges, the theorems' tables.
+    rm -rf "$tables"/{runs,runs.tsv,skipped.txt} "$tables"/others/*-seed*.tsv "$2/$experiment/published"
+    cp -R "$tables" "$2/$experiment/published"
+done

@@ -1,15 +1,15 @@
 #!/usr/bin/env bash
-# publish-results.sh RESULTS_DIR [--profile NAME] [--tables] [--thin N] [--samples N] [--to DIR] - puts the evidence of a folder of results (as
-# ./reproduce.sh fills it) into results/published/PROFILE: the table of claims, figures (SVG, PNG), the tables behind them,
-# configuration and provenance of every run, times, and the final samples of one seed per setting as sheets without loss. Everything
-# together stays below 25 MB, or nothing is changed. What is left out is said. An experiment that was published before and is not among
-# these results stays as it is: evidence can be published piece by piece. (Its folders in figures/, figures/data/ and samples/ removed
-# first, it goes.)
+# publish-results.sh RESULTS_DIR [--profile NAME] [--tables] [--thin N] [--samples N] [--figure EXPERIMENT/NAME]... [--to DIR] - puts the evidence of
+# a folder of results (as ./reproduce.sh fills it) into results/published/PROFILE: the table of claims, times, and per experiment an archive with the
+# tables and provenance of every run, its table of methods, the final samples of one seed per setting, and the figures that a page links to.
+# results/published stays within 300 files and 12 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
+# published before and is not among these results stays as it is; to withdraw it, remove its files first.
 #
 #   --profile NAME   whose results these are (default: the one that times.tsv names)
 #   --tables         the tables alone, no figures and no samples: numbers that others' runs are held against
 #   --thin N         of metrics and timing, which have a row per round, every Nth row and the last (default 1: all)
-#   --samples N      final samples of each setting (default 256)
+#   --samples N      final samples of each setting (default 32)
+#   --figure E/NAME  this figure as well
 #   --to DIR         in place of results/published
 #
 # Verdicts are computed from the tables as they are published, so that ./reproduce.sh verify can compute them again. BUILD: the programs.
@@ -19,8 +19,8 @@ unset CDPATH
 called_from=$PWD
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 
-most=$((25 * 1000 * 1000))
-results='' profile='' tables_alone='' thin=1 samples=256 to=$PWD/results/published
+. scripts/published.sh
+results='' profile='' tables_alone='' thin=1 samples=32 shown=() to=$PWD/results/published
 die() {
     printf 'publish-results.sh: %s\n' "$*" >&2
     exit 2
@@ -29,12 +29,12 @@ say() { printf 'publish: %s\n' "$*"; }
 number() { case $2 in '' | *[!0-9]* | 0* | ???????*) die "$1: found '$2', expected a whole number from 1 up" ;; esac; }
 while [ $# -gt 0 ]; do
     case $1 in
-        --profile | --thin | --samples | --to)
+        --profile | --thin | --samples | --figure | --to)
             [ $# -gt 1 ] || die "$1: found no value, expected one"
-            case $1 in --profile) profile=$2 ;; --thin) thin=$2 ;; --samples) samples=$2 ;; --to) to=$2 ;; esac
+            case $1 in --profile) profile=$2 ;; --thin) thin=$2 ;; --samples) samples=$2 ;; --figure) shown+=("$2.png") ;; --to) to=$2 ;; esac
             shift 2 ;;
         --tables) tables_alone=yes; shift ;;
-        -*) die "unknown option $1: expected --profile, --tables, --thin, --samples or --to" ;;
+        -*) die "unknown option $1: expected --profile, --tables, --thin, --samples, --figure or --to" ;;
         *) [ -z "$results" ] || die "found '$1' as well, expected one RESULTS_DIR"; results=$1; shift ;;
     esac
 done
@@ -44,7 +44,7 @@ case $to in /*) ;; *) to=$called_from/$to ;; esac
 [ -n "$results" ] || die "found no RESULTS_DIR, expected the folder of a run (results/standard)"
 results=$(cd "$called_from" && cd "$results" 2> /dev/null && pwd -P) || die "$results: no such folder, expected the results of a run"
 [ -f "$results/times.tsv" ] || die "$results: no times.tsv in it, expected the results of ./reproduce.sh"
-[ -n "$profile" ] || profile=$(awk -F '\t' '!/^#/ && NF { print $3 }' "$results/times.tsv" | sort -u)
+[ -n "$profile" ] || profile=$(awk -F '\t' 'NF > 2 && $2 != "stage" { print $3 }' "$results/times.tsv" | sort -u)
 [[ $profile =~ ^[a-z]+$ ]] && scripts/profiles.sh | grep -qxF "$profile" \
     || die "$results/times.tsv: found profiles '$(printf '%s' "$profile" | tr '\n' ' ')', expected one of $(scripts/profiles.sh or); or --profile"
 orw=${BUILD:-build}/bin/orw
@@ -52,130 +52,124 @@ case $orw in /*) ;; *) orw=$PWD/$orw ;; esac
 [ -x "$orw" ] || die "$orw: missing, expected it built (make build)"
 [ -f "$results/figures/stamp" ] && [ -f "$results/claims.tsv" ] || die "$results: no figures in it, expected them drawn (./reproduce.sh figures --profile $profile --out $results)"
 
+for figure in ${shown[@]+"${shown[@]}"}; do
+    [ -f "$results/figures/$figure" ] || die "--figure: found '${figure%.png}', expected EXPERIMENT/NAME of a figure in $results/figures"
+done
+
 # A profile has figures and samples, or is tables alone, with all its experiments.
 if [ -d "$to/$profile" ]; then
-    figures=$(find "$to/$profile/figures" -mindepth 1 -maxdepth 1 -type d ! -name data | head -n 1)
-    [ -z "$tables_alone" ] || [ -z "$figures" ] || die "$to/$profile: has figures and samples, expected tables alone for --tables; remove it first if they may go"
-    [ -n "$tables_alone" ] || [ -n "$figures" ] || die "$to/$profile: has tables alone, expected --tables; or remove it first"
+    was_alone=$(perl -Ianalysis/perl -MOrw::Compare=tables_alone -e 'print "yes" if tables_alone(@ARGV)' "$to" "$profile")
+    [ -z "$tables_alone" ] || [ -n "$was_alone" ] || die "$to/$profile: has figures and samples, expected tables alone for --tables; remove it first if they may go"
+    [ -n "$tables_alone" ] || [ -z "$was_alone" ] || die "$to/$profile: has tables alone, expected --tables; or remove it first"
 fi
-mkdir -p "$to"
-stage=$to/.$profile.partial
-rm -rf "$stage"
-trap 'rm -rf "$stage"' EXIT
+work=$to/.$profile.partial
+stage=$work/$profile tables=$work/figures/data
+rm -rf "$work"
+trap 'rm -rf "$work"' EXIT
 mkdir -p "$stage"
+[ ! -d "$to/$profile" ] || cp -R "$to/$profile/." "$stage"
+unpack_tables "$stage" "$tables"
+rm -rf "$stage/figures/data"
+[ -z "$tables_alone" ] || echo "Numbers to hold one's own runs against; no evidence for a claim." > "$stage/tables-alone.txt"
 
-# Tables and figures, file by file: what has a name that no figure has, or is of a kind that is not published, stays.
-publish_file() { # publish_file RELATIVE
-    local from=$results/figures/$1 at=$stage/figures/$1
-    mkdir -p "$(dirname "$at")"
-    case $1 in
-        */runs/*/metrics.tsv | */runs/*/timing.tsv)
-            awk -v thin="$thin" '/^#/ || n++ % thin == 0 { print; last = 1; next } { keep = $0; last = 0 } END { if (!last && n) print keep }' "$from" > "$at" ;;
-        *) cp "$from" "$at" ;;
-    esac
+take_tables() { # take_tables EXPERIMENT
+    local from=$results/figures/data/$1 at=$tables/$1 file
+    rm -rf "$at"
+    mkdir "$at"
+    measured_tables "$from" | (cd "$from" && xargs -r cp --parents -t "$at")
+    [ -f "$at/rules.txt" ] || perl -Ianalysis/perl -MOrw::Rules=NEWEST -le 'print(NEWEST)' > "$at/rules.txt"
+    for file in "$at"/runs/*/{metrics,timing}.tsv; do
+        [ "$thin" -eq 1 ] || [ ! -f "$file" ] || awk -v thin="$thin" '/^#/ || n++ % thin == 0 { print; last = 1; next } { keep = $0; last = 0 }
+            END { if (!last && n) print keep }' "$from/${file#"$at/"}" > "$file"
+    done
+    [ ! -f "$at/runs.tsv" ] || awk -F '\t' -v e="$1" '!/^#/ && $5 != "yes" { print "publish: " e "/" $1 " is not complete: it does not count" }' "$at/runs.tsv"
+    [ ! -s "$at/skipped.txt" ] || sed "s,^,publish: $1: ," "$at/skipped.txt"
 }
-left=0
-while IFS= read -r -d '' file; do
-    relative=${file#"$results/figures/"}
-    case $tables_alone:$profile/$relative in
-        yes:*.gp) left=$((left + 1)); continue ;;
-        *:*/data/*) ;;
-        yes:*) left=$((left + 1)); continue ;;
-        :photographs/*/page-alpha.* | :fashion/*/page-alpha.*) ;;
-        :photographs/* | :fashion/*) left=$((left + 1)); continue ;; # that page alone
-        :*/*/methods_* | :*/*/page-compared.*) ;;
-        :methods/* | :controls/*) left=$((left + 1)); continue ;; # the comparison alone
-    esac
-    case $relative in
-        *[!A-Za-z0-9_./+-]*) say "left out: a file with a strange name, $(printf '%q' "$relative")" ;;
-        stamp | */copied.tsv | */health/* | */health.gp | */weights.tsv | *.pdf | *-1column.svg | */page-*.svg | */grid-*) left=$((left + 1)) ;;
-        *.svg | *.png | *.about | *.tsv | *.gp | data/*/skipped.txt | data/*/methods.md) publish_file "$relative" ;;
-        *) say "left out: $relative, no figure and no table" ;;
-    esac
-done < <(find "$results/figures" -type f -print0 | sort -z)
-say "left out: $left files that can be drawn again (pages on how training went, PDF, pages as SVG) or are in samples/"
-[ "$thin" -eq 1 ] || say "metrics and timing: every ${thin}th row and the last"
-cp "$results/times.tsv" "$stage/times.tsv"
-
-# What was published of other experiments.
-for tables in "$to/$profile"/figures/data/*/; do
-    experiment=$(basename "$tables")
-    [ -d "$tables" ] && [ ! -e "$stage/figures/data/$experiment" ] || continue
-    for part in figures/data figures samples; do
-        [ ! -d "$to/$profile/$part/$experiment" ] || { mkdir -p "$stage/$part" && cp -R "$to/$profile/$part/$experiment" "$stage/$part/"; }
-    done
-    awk -F '\t' -v stage="run/$experiment" '$2 == stage' "$to/$profile/times.tsv" >> "$stage/times.tsv"
-    say "$experiment stays as it was published"
-done
-
-# Comparisons, too, are those of the tables as published, with fewer rows maybe.
-for table in "$stage"/figures/data/*/methods.md; do
-    [ -f "$table" ] || continue
-    cp -R "$(dirname "$table")" "$stage/compared"
-    analysis/methods/compare.pl "$stage/compared" > "$table"
-    rm -rf "$stage/compared"
-done
-
-# Runs that do not count are said; they are not in the tables of claims.
-for list in "$stage"/figures/data/*/runs.tsv; do
-    experiment=$(basename "$(dirname "$list")")
-    [ -f "$list" ] && [ -d "$results/figures/data/$experiment" ] || continue
-    awk -F '\t' -v e="$experiment" '!/^#/ && $5 != "yes" { print "publish: " e "/" $1 " is not complete: it does not count" }' "$list"
-    [ ! -s "${list%/*}/skipped.txt" ] || sed "s,^,publish: $experiment: ," "${list%/*}/skipped.txt"
-    [ -z "$tables_alone" ] || continue
-    # The final samples of the base model and of one seed of each setting, a column per prompt where there are prompts.
-    mkdir -p "$stage/samples/$experiment"
-    columns=$( (cat "${list%/*}"/runs/*/provenance.tsv 2> /dev/null || true) | awk -F '\t' '$1 == "prompts.count" && $2 > 0 { print $2; exit }')
-    { printf 'base\n'; awk -F '\t' '!/^#/ && $5 == "yes" { print $2 "\t" $3 "\t" $4 "\t" $1 }' "$list" | sort -t "$(printf '\t')" -k1,1 -k2,2g -k3,3g \
-        | awk -F '\t' '!seen[$1 "|" $2]++ { print $4 }'; } | while IFS= read -r run; do
-        final=$results/$experiment/runs/$run/samples/final.h5
-        reason=''
-        for sheet in "${final%/*}/sheet.png" "$to/$profile/samples/$experiment/$run.png"; do # published before
-            [ -f "$final" ] || [ ! -f "$sheet" ] || { cp "$sheet" "$stage/samples/$experiment/$run.png"; continue 2; }
-        done
-        if [ ! -f "$final" ] || ! reason=$("$orw" grid "$final" "$stage/samples/$experiment/$run.png" --count "$samples" --columns "${columns:-8}" --scale 1 2>&1 > /dev/null); then
-            say "no samples of $experiment/$run: ${reason:-no $final}"
-        fi
-    done
-done
-
-analysis/report.pl --out "$stage" --profile "$profile" --published none
-rm "$stage/report.html"
-if ! cmp -s "$results/claims.tsv" "$stage/claims.tsv"; then
-    [ "$(cut -f 1-11 "$results/claims.tsv")" = "$(cut -f 1-11 "$stage/claims.tsv")" ] \
-        || say "verdicts differ from $results/claims.tsv: the published ones are those of all tables that are published"
-fi
-
-# In 128 colours, large pages in 64, where that is less than nine tenths of the file: SVG has curves as drawn, samples/ has samples.
-if command -v pngquant > /dev/null; then
-    for tables in "$results"/figures/data/*/; do
-        find "$stage/figures/$(basename "$tables")" -maxdepth 1 -name '*.png' -print0 2> /dev/null || true
-    done | while IFS= read -r -d '' file; do
-        pngquant --output "$file.few" 128 "$file" 2> /dev/null || continue
-        [ "$(stat -c %s "$file.few")" -le 500000 ] || pngquant --force --nofs --output "$file.few" 64 "$file" || true
-        if [ $((10 * $(stat -c %s "$file.few"))) -lt $((9 * $(stat -c %s "$file"))) ]; then mv "$file.few" "$file"; else rm "$file.few"; fi
-    done
-fi
 
 # The same pixels in a fifth less, where there is a program for that.
-if command -v optipng > /dev/null; then
-    for tables in "$results"/figures/data/*/; do
-        experiment=$(basename "$tables")
-        find "$stage/figures/$experiment" "$stage/samples/$experiment" -name '*.png' -print0 2> /dev/null
-    done | xargs -0 -r -n 8 -P "$(nproc)" optipng -quiet -o2 > "$stage/optipng" 2>&1 || sed 's/^/publish: /' "$stage/optipng"
-    rm -f "$stage/optipng"
-fi
+squeeze() { ! command -v optipng > /dev/null || optipng -quiet -o2 "$1" 2> /dev/null || true; }
 
-# All together within its size, before anything is put in its place.
-size=$( (find "$stage" -type f -printf '%s\n'; find "$to" -type f ! -path "$stage/*" ! -path "$to/$profile/*" -printf '%s\n') | awk '{ s += $1 } END { print s + 0 }')
-if [ "$size" -gt $most ]; then
-    largest=$(cd "$stage" && find . -type f -printf '%s %h\n' | awk '{ s[$2] += $1 } END { for (d in s) printf "%d %s\n", s[d], d }' | sort -rn | head -n 3 \
-        | awk '{ printf "%s%s %.1f MB", (NR > 1 ? ", " : ""), $2, $1 / 1e6 }')
-    die "$to: $size bytes, expected at most $most; largest: $largest (--thin, --samples)"
+# The final samples of the base model and of one seed of each setting, a column per prompt where there are prompts.
+take_samples() { # take_samples EXPERIMENT
+    local list=$tables/$1/runs.tsv at=$stage/samples/$1 columns run final sheet reason
+    rm -rf "$at"
+    [ -f "$list" ] || return 0
+    mkdir -p "$at"
+    columns=$( (cat "$tables/$1"/runs/*/provenance.tsv 2> /dev/null || true) | awk -F '\t' '$1 == "prompts.count" && $2 > 0 { print $2; exit }')
+    for run in base $(sort -t $'\t' -k2,2 -k3,3g -k4,4g "$list" | awk -F '\t' '$5 == "yes" && !seen[$2 "|" $3]++ { print $1 }'); do
+        final=$results/$1/runs/$run/samples/final.h5
+        reason=''
+        for sheet in "${final%/*}/sheet.png" "$to/$profile/samples/$1/$run.png"; do # published before
+            [ -f "$final" ] || [ ! -f "$sheet" ] || { cp "$sheet" "$at/$run.png"; continue 2; }
+        done
+        if [ -f "$final" ] && reason=$("$orw" grid "$final" "$at/$run.png" --count "$samples" --columns "${columns:-8}" --scale 1 2>&1 > /dev/null); then
+            squeeze "$at/$run.png"
+        else
+            say "no samples of $1/$run: ${reason:-no $final}"
+        fi
+    done
+}
+
+# Those that pages link to, in 256 colours: samples/ has the exact ones.
+take_figures() { # take_figures EXPERIMENT
+    local figure
+    rm -rf "${stage:?}/figures/$1"
+    for figure in $({ grep -rhoE --include='*.md' "published/$profile/figures/$1/[A-Za-z0-9_.+-]+\.png" ./*.md docs experiments | cut -d / -f 4- || true
+        printf '%s\n' ${shown[@]+"${shown[@]}"}; } | grep "^$1/" | sort -u); do
+        [ -f "$results/figures/$figure" ] || { say "$figure: a page shows it, but these results have no such figure"; continue; }
+        mkdir -p "$stage/figures/$1"
+        pngquant --nofs --output "$stage/figures/$figure" 256 "$results/figures/$figure" 2> /dev/null || cp "$results/figures/$figure" "$stage/figures/$1"
+        squeeze "$stage/figures/$figure"
+    done
+}
+
+# Calls that computed something. Other stages, whose times change with every call, are left out.
+times_of() { [ ! -f "$2" ] || tr -d '\r' < "$2" | awk -F '\t' -v stage="run/$1" '$2 == stage && $6 != "up to date"'; } # times_of EXPERIMENT FILE
+
+for folder in "$results"/figures/data/*/; do
+    experiment=$(basename "$folder")
+    [[ $experiment =~ ^[a-z][a-z0-9_]*$ ]] || { say "left out: a folder with a strange name, $(printf '%q' "$experiment")"; continue; }
+    take_tables "$experiment"
+    [ -n "$tables_alone" ] || { take_samples "$experiment"; take_figures "$experiment"; }
+done
+[ "$thin" -eq 1 ] || say "metrics and timing: every ${thin}th row and the last"
+
+printf '# when\tstage\tprofile\tranks\tseconds\toutcome\n' > "$stage/times.tsv"
+for folder in "$tables"/*/; do
+    [ -d "$folder" ] || die "$results/figures/data: no tables in it, expected those of an experiment"
+    experiment=$(basename "$folder")
+    took=''
+    if [ -d "$results/figures/data/$experiment" ]; then took=$(times_of "$experiment" "$results/times.tsv"); else say "$experiment stays as it was published"; fi
+    if [ -n "$took" ]; then printf '%s\n' "$took"; else times_of "$experiment" "$to/$profile/times.tsv"; fi >> "$stage/times.tsv"
+    pack_tables "${folder%/}" "$stage/$experiment.tar.gz"
+    rm -f "$stage/$experiment-methods.tsv"
+    if analysis/methods/compare.pl "$folder" > /dev/null; then cp "$folder/methods.tsv" "$stage/$experiment-methods.tsv"; fi
+done
+
+analysis/report.pl --out "$work" --profile "$profile" --published none
+cp "$work/claims.tsv" "$stage"
+[ "$(cut -f 1-11 "$results/claims.tsv")" = "$(cut -f 1-11 "$stage/claims.tsv")" ] \
+    || say "verdicts differ from $results/claims.tsv: the published ones are those of all tables that are published"
+find "$stage" -type d -empty -delete
+
+# Within the limits, before anything is put in its place.
+read -r files size < <( (find "$stage" -type f -printf '%s\n'; find "$to" -type f ! -path "$work/*" ! -path "$to/$profile/*" -printf '%s\n') | awk '{ s += $1 } END { print NR, s + 0 }')
+changed=$(find "$stage" -type f -printf '%s %P\n' | while read -r bytes file; do cmp -s "$stage/$file" "$to/$profile/$file" || echo "$bytes"; done | awk '{ s += $1 } END { print s + 0 }')
+at_most() { # at_most FOUND LIMIT WHAT
+    [ "$1" -le "$2" ] || die "$to: $1 $3, expected at most $2; largest: $(cd "$stage" && find . -type f -printf '%s %h\n' |
+        awk '{ s[$2] += $1 } END { for (d in s) printf "%d %s\n", s[d], d }' | sort -rn |
+        awk 'NR <= 3 { printf "%s%s %.1f MB", (NR > 1 ? ", " : ""), $2, $1 / 1e6 }') (--thin, --samples)"
+}
+if [[ ${to%/} = */results/published ]]; then # every clone carries it, and its history
+    at_most "$size" 12000000 bytes
+    at_most "$files" 300 files
+    at_most "$changed" 3000000 "bytes would change"
 fi
+at_most "$size" 25000000 bytes
 rm -rf "${to:?}/$profile"
 mv "$stage" "$to/$profile"
+rm -rf "$work"
 analysis/published.pl "$to" > "$to/README.md.partial"
 mv "$to/README.md.partial" "$to/README.md"
 (cd "$to" && find . -type f ! -name SHA256SUMS ! -name .SHA256SUMS.partial | sort | sed 's,^\./,,' | xargs -d '\n' sha256sum > .SHA256SUMS.partial && mv .SHA256SUMS.partial SHA256SUMS)
-say "$to/$profile: $(awk -F '\t' '$2 == "the whole claim" && $9 != "not tested"' "$to/$profile/claims.tsv" | grep -c .) claims judged, $(awk -v s="$size" 'BEGIN { printf "%.1f", s / 1e6 }') MB in all"
+say "$to/$profile: $(awk -F '\t' '$2 == "the whole claim" && $9 != "not tested"' "$to/$profile/claims.tsv" | grep -c .) claims judged, $changed bytes changed, $size in all"

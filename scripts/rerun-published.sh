@@ -10,6 +10,7 @@ unset CDPATH
 called_from=$PWD
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 . scripts/launch.sh
+. scripts/published.sh
 published=$PWD/results/published
 [ $# -eq 0 ] || case $1 in /*) published=$1 ;; *) published=$called_from/$1 ;; esac
 build=${BUILD:-build}
@@ -29,6 +30,8 @@ finish() {
 }
 trap finish EXIT
 prepare_launcher
+rm -rf "$scratch/published-tables"
+unpack_tables "$published/$profile" "$scratch/published-tables"
 
 # value_at FILE COLUMN ROW: of a table with names.
 value_at() {
@@ -45,7 +48,7 @@ judge() {
             exit !in_it }'
 }
 outside=0
-for list in "$published/$profile"/figures/data/*/runs.tsv; do
+for list in "$scratch"/published-tables/*/runs.tsv; do
     tables=$(dirname "$list")
     experiment=$(basename "$tables")
     conf=experiments/$experiment/$profile.conf
@@ -84,7 +87,7 @@ for list in "$published/$profile"/figures/data/*/runs.tsv; do
 done
 
 # The theorems have tables in place of runs: measured and standard_error over the published seeds.
-list=$published/$profile/figures/data/theory/minimiser.tsv
+list=$scratch/published-tables/theory/minimiser.tsv
 if [ -f "$list" ]; then
     conf=experiments/theory/$profile.conf
     [ -f "$conf" ] && [ -x "$build/bin/theory" ] || die "$conf, $build/bin/theory: missing, expected the experiment and its program"

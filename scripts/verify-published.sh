@@ -6,6 +6,7 @@ export LC_ALL=C
 unset CDPATH
 called_from=$PWD
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
+. scripts/published.sh
 published=$PWD/results/published
 [ $# -eq 0 ] || case $1 in /*) published=$1 ;; *) published=$called_from/$1 ;; esac
 name=${published#"$PWD/"}
@@ -22,28 +23,34 @@ more=$(comm -23 <(printf '%s\n' "$found") <(printf '%s\n' "$listed") | head -n 1
 bad=$(cd "$published" && sha256sum --check --quiet SHA256SUMS 2> /dev/null | head -n 1) || true
 [ -z "$bad" ] || die "$name/${bad%%:*}: not as it was published (${bad#*: }), expected the sum in SHA256SUMS"
 
+page=''
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 for folder in "$published"/*/; do
     profile=$(basename "$folder")
     again=$scratch/$profile
-    mkdir "$again"
-    ln -s "$folder/figures" "$again/figures"
-    cp "$folder/times.tsv" "$again"
+    unpack_tables "$folder" "$again/figures/data"
     analysis/report.pl --out "$again" --profile "$profile" --published none
-    if ! cmp -s "$again/claims.tsv" "$folder/claims.tsv"; then
-        line=$( (diff "$folder/claims.tsv" "$again/claims.tsv" || true) | sed -n 's/^[<>] //p' | head -n 1 | cut -f 1-3,5,9 | tr '\t' ' ')
+    # The first release published fewer columns, and no lines of a second loss.
+    columns=$(head -n 1 "$folder/claims.tsv" | awk -F '\t' '{ print NF }')
+    if [ "$columns" = 15 ]; then
+        grep -Ev $'\t'"(the paper's loss|with the control variate): " "$again/claims.tsv" | cut -f 1-15
+    else
+        page=yes
+        cat "$again/claims.tsv"
+    fi > "$again/expected"
+    if ! cmp -s "$again/expected" "$folder/claims.tsv"; then
+        line=$( (diff "$folder/claims.tsv" "$again/expected" || true) | sed -n 's/^[<>] //p' | sed -n 1p | cut -f 1-3,5,9 | tr '\t' ' ')
         die "$name/$profile/claims.tsv: '$line' is not what its tables give, expected what analysis/report.pl computes from them"
     fi
-    for table in "$folder"figures/data/*/methods.md; do
+    for table in "$folder"*-methods.tsv; do
         [ -f "$table" ] || continue
-        data=$again/data
-        rm -rf "$data"
-        cp -r "$(dirname "$table")" "$data"
-        analysis/methods/compare.pl "$data" > "$again/methods.md" || true
-        cmp -s "$again/methods.md" "$table" || die "${table#"$PWD/"}: not what its runs' tables give, expected what analysis/methods/compare.pl computes from them"
+        data=$again/figures/data/$(basename "$table" -methods.tsv)
+        analysis/methods/compare.pl "$data" > /dev/null || true
+        cmp -s "$data/methods.tsv" "$table" || die "${table#"$PWD/"}: not what its runs' tables give, expected what analysis/methods/compare.pl computes from them"
     done
-    awk -F '\t' -v p="$profile" '$2 == "the whole claim" && $9 != "not tested" { printf "%s\t%s\t%s\t%s: as published\n", p, $1, $10, $9 }' "$again/claims.tsv"
+    awk -F '\t' -v p="$profile" '$2 == "the whole claim" && $9 != "not tested" { printf "%s\t%s\t%s\t%s: as published\trules %s\n", p, $1, $10, $9, $17 }' "$again/claims.tsv"
 done
+[ -n "$page" ] || exit 0 # the first release's page has another form
 analysis/published.pl "$published" > "$scratch/README.md"
 cmp -s "$scratch/README.md" "$published/README.md" || die "$name/README.md: not what the tables of claims give, expected what analysis/published.pl writes"

@@ -1,11 +1,12 @@
 package compression::claims;
 
-# The verdicts on C3, C4, C5 and C7 from the exported tables of the compression experiment. Rules: analysis/README.md.
+# The verdicts on C3, C4, C5 and C7 from the exported tables of the compression experiment. Rules: docs/results.md.
 
 use strict;
 use warnings;
 use Orw::Convergence qw(convergence);
-use Orw::Runs qw(listed_runs provenance_of);
+use Orw::Losses qw(judged_runs);
+use Orw::Runs qw(provenance_of);
 use Orw::Tables qw(number last_of differences interval);
 use Orw::Verdicts qw(load measured_later ends starts base values_of gain less row check too_few beyond above_zero suspicion doubted still_images holds
     online_over_offline whole);
@@ -23,7 +24,7 @@ my @NEAR_SMALL = ('tilted', 'within', 3, 'the squared Frechet distance to real i
 # judge(DATA, PAPER): as target_image::claims; no rows where the experiment was not run.
 sub judge {
     my ($data, $paper) = @_;
-    return { rows => [], checks => [] } unless listed_runs($data);
+    return { rows => [], checks => [] } unless judged_runs($data);
     my $runs = load($data);
     my $about = about($data);
     my $as_small = measured_later($data, 'tilted')->{orw} || {};
@@ -38,7 +39,7 @@ sub judge {
 
 sub about {
     my ($data) = @_;
-    my ($first) = grep { $_->{complete} } listed_runs($data);
+    my ($first) = grep { $_->{complete} } judged_runs($data);
     return { defined $first ? map { @$_ } provenance_of($data, $first) : () };
 }
 

@@ -4,38 +4,7 @@
 
 # At the end of every complete run, and before any update: how far its samples are from real images, and from those that make as small files
 # (orw distance --help), as runs/NAME/tilted.tsv. Needs the samples, the classifier that judges, and the images.
-least_images=100 # of as small files: where fewer are left, nothing is said
-measure_tilted() {
-    local judge=$results/classifier_b/model.h5 images reason name files=() settings=()
-    case $dataset in
-        cifar10*) images=cifar10:train ;;
-        sprites:*:*) images=${dataset%:*}:8000 ;;
-        *) return 0 ;;
-    esac
-    [ "$(run_provenance run.reward)" = jpeg_size ] && [ -f "$judge" ] && [ -f "$results/runs/base/samples/final.h5" ] || return 0
-    # What its images are like and how they are scored is the run's own.
-    mapfile -t settings < <(run_provenance configuration | sed 's/\\n/\n/g' | awk -v made="${dataset%%:*}" '
-        /^\[/ { section = substr($0, 2, length($0) - 2) }
-        section == "reward" && $1 ~ /^(quality|sign)$/ || section == "data" && $1 ~ /^(size|colour)$/ ||
-            section == "sprites" && made == section && $1 !~ /^(seed|count)$/ { if ($2 == "=" && $3 != "") print "--set\n" section "." $1 "=" $3 }')
-    for name in base $(awk -F '\t' '!/^#/ && $5 == "yes" { print $1 }' "$data/runs.tsv"); do
-        [ ! -f "$results/runs/$name/samples/final.h5" ] || files+=("$results/runs/$name/samples/final.h5")
-    done
-    if ! reason=$("$ORW" distance "${files[@]}" --reward jpeg_size "${settings[@]}" --dataset "$images" --judge "$judge" 2>&1 \
-        > "$data/tilted.new"); then
-        say "skipped the distance to real images that are as small: $(printf '%s' "$reason" | tail -n 1)"
-        rm -f "$data/tilted.new"
-        return 0
-    fi
-    for name in $(awk -F '\t' '!/^#/ && $5 == "yes" { print $1 }' "$data/runs.tsv"); do
-        awk -F '\t' -v base="$results/runs/base/samples/final.h5" -v run="$results/runs/$name/samples/final.h5" -v least=$least_images \
-            -v round="$(last_value "$name" round)" '
-            BEGIN { print "# round\treward\tfrechet\ttilted\tlambda\timages" }
-            $1 == base || $1 == run { row[$1 == run] = ($1 == run ? round : 0) "\t" $3 "\t" $4 "\t" ($7 < least ? "nan" : $5) "\t" $6 "\t" $7 }
-            END { print row[0]; if (row[1] != "") print row[1] }' "$data/tilted.new" > "$data/runs/$name/tilted.tsv"
-    done
-    rm -f "$data/tilted.new"
-}
+measure_tilted() { [ "$(run_provenance run.reward)" != jpeg_size ] || measure_afterwards tilted 0 distance --reward jpeg_size; }
 
 # at_end COLUMN [METHOD]: the file "alpha<TAB>mean<TAB>half width" of the column's last values, over the seeds of each alpha; nothing where
 # there are none.

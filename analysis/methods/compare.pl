@@ -3,6 +3,7 @@
 #   DATA/methods.tsv              a row per setting and alpha: what it has at matched rewards and at its end, and what an update costs
 #   DATA/methods/curves.tsv       a curve per setting: file, label, number of the method, seeds, name of the method
 #   DATA/methods/NUMBER.tsv       one of them: a row per evaluation, means over seeds with their 95 % t intervals
+#   DATA/methods/ends.tsv         a row per setting: its last evaluation and what it has cost, with intervals; nothing is interpolated
 #   DATA/methods/limits.tsv       where a figure of the curves ends, by axis: LOW:HIGH
 #   DATA/methods/frontiers.tsv    a curve per method: file, label, number of the method, seeds
 #   DATA/methods/METHOD.tsv       one of them: at each reward what the method has there with the setting that gets there at the least
@@ -20,6 +21,7 @@ use warnings;
 use FindBin;
 use List::Util qw(max);
 use lib "$FindBin::Bin/../perl";
+use Orw::Cost qw(scores_per_sample training_seconds);
 use Orw::Runs qw(listed_runs provenance_of);
 use Orw::Tables qw(read_table column interval last_of);
 
@@ -75,7 +77,7 @@ sub usual_round {
 }
 
 # Seconds per update in the usual round, and evaluations of v per sample and update: in the loss, and in all (to draw and to weigh, shared by
-# the updates of a round).
+# the updates of a round). Of the whole run: images scored, and wall time.
 sub cost_of {
     my ($run) = @_;
     my $timing = read_table("$data/runs/$run->{name}/timing.tsv");
@@ -89,7 +91,9 @@ sub cost_of {
     my $seconds = usual_round($timing);
     my $loss = interval(column($metrics, 'loss_evaluations'))->{mean};
     my $drawn = last_of($metrics, 'evaluations');
-    return { seconds => defined $seconds ? $seconds / $each : undef, loss => $loss, all => defined $loss && defined $drawn ? $loss + $drawn / $scored / $updates : undef };
+    my $images = last_of($metrics, 'samples_scored') * scores_per_sample({ map { @$_ } provenance_of($data, $run) });
+    return { images => $images, wall => training_seconds($timing),
+        seconds => defined $seconds ? $seconds / $each : undef, loss => $loss, all => defined $loss && defined $drawn ? $loss + $drawn / $scored / $updates : undef };
 }
 
 # ---------------------------------------------------------------- at a reward
@@ -221,6 +225,13 @@ for my $k (0 .. $#order) {
 write_file("$data/methods/curves.tsv", @curves);
 write_file("$data/methods/limits.tsv", [ '# axis', 'limits' ], map { [ $_, limits(grep { defined } @{ $means{$_} || [] }) ] } @AXES);
 
+my @ends = ([ '# method', (map { ($_, "${_}_low", "${_}_high") } @AXES, qw(images wall)), 'alpha' ]);
+for my $of (@setting{@order}) {
+    push @ends, [ $number{ $of->{family} }, (map { my $axis = $_; banded(map { $_->{$axis}[-1] } @{ $of->{paths} }) } @AXES),
+        (map { my $what = $_; banded(map { $_->{$what} } @{ $of->{costs} }) } qw(images wall)), 0 + $of->{alpha} ];
+}
+write_file("$data/methods/ends.tsv", @ends);
+
 # All of the curves with a margin, but for those that go ten times as far as the middle one: they leave the figure.
 sub limits {
     my @curves = grep { @$_ } @_ or return '*:*';
@@ -260,7 +271,8 @@ my $names = $setting{ $order[0] }{paths}[0]{names};
 my $diversity = $names->{diversity} // 'diversity';
 my $judge = $names->{judge} // 'judge';
 my @table = ([ '# method', 'alpha', 'seeds', (map { my $at = sprintf 'at reward %.3f', $_; map { "$at: $_" } 'distance', $diversity, $judge, 'updates' } @levels),
-    (map { "at the end: $_" } 'updates', 'reward', 'distance', $diversity, $judge), 's per update', (map { "v per sample and update: $_" } 'in the loss', 'in all') ]);
+    (map { "at the end: $_" } 'updates', 'reward', 'distance', $diversity, $judge), 's per update', (map { "v per sample and update: $_" } 'in the loss', 'in all'),
+    'images scored', 'wall time, s' ]);
 for my $key (@order) {
     my $of = $setting{$key};
     my @paths = @{ $of->{paths} };
@@ -277,6 +289,7 @@ for my $key (@order) {
     my ($seconds) = sort { $a <=> $b } grep { defined } map { $_->{seconds} } @costs; # the least disturbed of them
     push @row, (defined $seconds ? sprintf '%.3f', $seconds : '-'), map { my $what = $_; my $m = interval(map { $_->{$what} } @costs)->{mean};
         defined $m ? sprintf '%.2f', $m : '-' } qw(loss all);
+    push @row, map { my $what = $_; shown('%.0f', interval(map { $_->{$what} } @costs)->{mean}) } qw(images wall);
     push @table, \@row;
 }
 write_file("$data/methods.tsv", @table);

@@ -32,6 +32,7 @@ draw_steering() {
     export_runs classifier_b class_encoder
     dataset=$(dataset_of_runs)
     text=$(run_provenance run.text)
+    measure_alike --class "$text"
     mapfile -t settings < <(settings_of orw offline control)
     for alpha in $(alphas_of orw); do sheets+=("grid-alpha$alpha|alpha = $alpha"); done
     draw_bands reward_vs_update "Score under \"$text\" while fine-tuning" "mean reward, cosine with the text" reward_mean \

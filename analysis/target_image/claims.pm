@@ -1,12 +1,11 @@
 package target_image::claims;
 
-# The verdicts on C1, C2 and C7 from the exported tables of the target-image experiment. Rules: analysis/README.md.
+# The verdicts on C1, C2 and C7 from the exported tables of the target-image experiment. Rules: docs/results.md.
 
 use strict;
 use warnings;
-use Orw::Runs qw(listed_runs provenance_of);
 use Orw::Tables qw(column number last_of interval differences);
-use Orw::Verdicts qw(load ends starts base row check beyond above_zero suspicion doubted still_images holds online_over_offline whole);
+use Orw::Verdicts qw(load ends starts base row check beyond above_zero suspicion doubted still_images holds alike online_over_offline whole);
 
 our $ALPHAS = [ '0', '0.3', '0.8' ]; # the settings that the paper's claims are about
 our $NEAR_OPTIMUM = 0.88;            # C1: a reward at least this high counts as near the optimum of 1
@@ -25,19 +24,15 @@ my @SPREAD = ('pairwise_variance', 'left', $SPREAD_LEFT, 'the pairwise variance 
 sub judge {
     my ($data, $paper) = @_;
     my $runs = load($data);
-    my $main = main_temperature($data);
-    my @rows = (first_claim($runs, $paper), second_claim($runs, $paper, $main), online_over_offline($runs, \@SURE, \@SPREAD, \@NEARER),
+    my $main = temperature_of($runs->{orw});
+    my @rows = (first_claim($runs, $paper), second_claim($runs, $paper, $main), online_over_offline($runs, \@SURE, \@SPREAD, \@NEARER, alike()),
         temperatures($runs, $paper, $main));
     return { rows => \@rows, checks => [ checks($runs) ] };
 }
 
-# weight.tau of the main sweep.
-sub main_temperature {
-    my ($data) = @_;
-    my ($run) = grep { $_->{complete} && $_->{method} eq 'orw' } listed_runs($data) or return undef;
-    my ($tau) = map { $_->[1] } grep { $_->[0] eq 'run.tau' } provenance_of($data, $run);
-    return defined $tau ? number($tau) : undef;
-}
+# Of a setting's runs by alpha and seed: the provenance of one, and its weight.tau.
+sub about { my ($of) = @_; return (map { $_->{about} } map { values %{ $of->{$_} || {} } } sort keys %{ $of || {} })[0] || {} }
+sub temperature_of { return number(about($_[0])->{'run.tau'}) }
 
 # A share of even digits that rises to near its optimum.
 sub near_optimum {
@@ -72,17 +67,22 @@ sub first_claim {
         ($verdict, $reason) = ('partly', sprintf 'reached, but from %.3f, more than %g', $start, $BASE_AT_MOST)
             if $verdict eq 'reproduced' && ($base->{low} // $start) > $BASE_AT_MOST;
         push @rows, row('C1', 'reward at the end', "alpha=$alpha", $paper->{"C1|reward at update 10000|alpha=$alpha"},
-            [ values %{ ends($of, 'reward_mean') } ], doubted($verdict, $reason, suspicion($of, \@SURE, \@SPREAD, \@NEARER)));
+            [ values %{ ends($of, 'reward_mean') } ], doubted($verdict, $reason, suspicion($of, \@SURE, \@SPREAD, \@NEARER, alike())));
     }
-    push @rows, map { still_images('C1', "alpha=$_", $runs->{orw}{ 0 + $_ }, \@SURE, \@SPREAD, \@NEARER) } @$ALPHAS;
+    push @rows, map { still_images('C1', "alpha=$_", $runs->{orw}{ 0 + $_ }, \@SURE, \@SPREAD, \@NEARER, alike()) } @$ALPHAS;
     return (@rows, whole('C1', @rows));
 }
 
-# { TAU => runs by alpha } of a sweep over weight.tau, whose settings are called orw-tauTAU; a large one needs weights divided by their mean. Where
-# there are both, those with more alphas count, else those as they are, the paper's.
+# { TAU => runs by alpha } of the settings that differ from the main sweep in weight.tau alone, or in weight.normalise too, which a large tau needs.
+# Where there are both, those with more alphas count, else those with weights as they are, the paper's.
 sub by_temperature {
     my ($runs) = @_;
-    return map { /^orw-tau(.+?)(?:-normalisemean)?\z/ && defined number($1) ? (number($1) => $runs->{$_}) : () } sort { keys %{ $runs->{$a} } <=> keys %{ $runs->{$b} } || $b cmp $a } keys %$runs;
+    my $main = about($runs->{orw});
+    my @swept = grep {
+        my $about = about($runs->{$_});
+        defined number($about->{'run.weight.tau'}) && !grep { /\Arun\.\w+\./ && !/\Arun\.weight\.(?:tau|normalise)\z/ && $about->{$_} ne ($main->{$_} // '') } keys %$about
+    } grep { /\Aorw-/ } keys %$runs;
+    return map { number(about($runs->{$_})->{'run.weight.tau'}) => $runs->{$_} } sort { keys %{ $runs->{$a} } <=> keys %{ $runs->{$b} } || $b cmp $a } @swept;
 }
 
 # C12: tau sets how fast the reward rises and how far the policy collapses. Runs of a sweep over weight.tau at alpha = 0, and those of the
@@ -104,7 +104,7 @@ sub temperatures {
         if @still && !grep { $_ != 0 } @still;
     for my $tau (@some) {
         # A collapse ends in a single image (the paper's Theorem 1), which has no variance: that it is a digit B's confidence tells.
-        my @images = (\@SURE, @some > 1 && $tau == $some[-1] ? () : \@SPREAD);
+        my @images = (\@SURE, @some > 1 && $tau == $some[-1] ? () : (\@SPREAD, alike()));
         my @end = values %{ ends($of{$tau}, 'reward_mean') };
         push @rows, row('C12', 'reward at the end', "tau=$tau", $paper->{"C1|reward at update 10000|tau=$tau"}, \@end,
             doubted(near_optimum($of{$tau}, 'reward_mean'), suspicion($of{$tau}, @images)));
@@ -179,7 +179,7 @@ sub second_claim {
     }
     for my $alpha (@$ALPHAS) {
         my $these = $of->{ 0 + $alpha };
-        my @images = (\@SURE, defined $tau ? () : \@NEARER, defined $tau && $alpha == 0 ? () : \@SPREAD); # of a collapse: one digit, one image
+        my @images = (\@SURE, defined $tau ? () : (\@NEARER, alike()), defined $tau && $alpha == 0 ? () : \@SPREAD); # of a collapse: one digit, one image
         push @rows, row('C2', 'even fraction by the judge', "alpha=$alpha$at", undef, [ values %{ ends($these, 'judge_even') } ],
             doubted(near_optimum($these, 'judge_even'), suspicion($these, @images))), still_images('C2', "alpha=$alpha$at", $these, @images);
     }

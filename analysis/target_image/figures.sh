@@ -118,6 +118,7 @@ draw_all() {
     list_runs
     export_runs classifier_a classifier_b
     dataset=$(dataset_of_runs)
+    measure_alike
     mapfile -t settings < <(settings_of orw)
     [ -z "$(temperatures_of_runs)" ] || mapfile -t temperatures < <(by_temperature)
     mapfile -t harshest < <(settings_of $(harshest_of_runs) | sed 's/|[^|]*alpha/|alpha/')

@@ -1,10 +1,11 @@
 package text_image::claims;
 
-# The verdicts on C8, C9, C10 and C13 from the exported tables of the text-image experiment. Rules: analysis/README.md.
+# The verdicts on C8, C9, C10 and C13 from the exported tables of the text-image experiment. Rules: docs/results.md.
 
 use strict;
 use warnings;
-use Orw::Runs qw(listed_runs provenance_of);
+use Orw::Losses qw(judged_runs);
+use Orw::Runs qw(provenance_of);
 use Orw::Tables qw(read_table number last_of interval);
 use Orw::Verdicts qw(load ends starts base values_of gain less row check above_zero mended suspicion doubted still_images whole);
 
@@ -30,7 +31,7 @@ sub rivals { return grep { !/^orw/ } methods($_[0]) }
 # judge(DATA, PAPER): as target_image::claims; no rows where the experiment was not run.
 sub judge {
     my ($data, $paper) = @_;
-    return { rows => [], checks => [] } unless listed_runs($data);
+    return { rows => [], checks => [] } unless judged_runs($data);
     my $runs = load($data);
     my %about = about($data);
     my $main = $about{'run.reward'} // 'alignment';
@@ -43,7 +44,7 @@ sub judge {
 
 sub about {
     my ($data) = @_;
-    my ($first) = grep { $_->{complete} && $_->{method} eq 'orw' } listed_runs($data);
+    my ($first) = grep { $_->{complete} && $_->{method} eq 'orw' } judged_runs($data);
     return defined $first ? map { @$_ } provenance_of($data, $first) : ();
 }
 

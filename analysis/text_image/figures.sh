@@ -26,6 +26,7 @@ setting_label() { if [ "$2" = 0 ]; then method_label "$1"; else printf '%s + W2 
 export_others() {
     local name
     { printf 'base\n'; awk -F '\t' '!/^#/ && $5 == "yes" { print $1 }' "$data/runs.tsv"; } | while read -r name; do
+            [ -f "$results/runs/$name/run.h5" ] || [ ! -f "$results/runs/$name/others.tsv" ] || export_to "others/$name.tsv" "$results/runs/$name" others || true
             [ ! -f "$results/others/$name/policy.h5" ] || export_to "others/$name.tsv" "$results/others/$name/run.h5" evaluation || true
         done
 }

@@ -1,7 +1,7 @@
 # claims.sh - the report on tables that a test made, and what it says of a claim.
 tab=$(printf '\t')
-judge() { # judge NAME
-    "$ORW_ROOT/analysis/report.pl" --out "$1" --profile quick --published none > "$1/out" 2>&1
+judge() { # judge NAME [RULES]
+    "$ORW_ROOT/analysis/report.pl" --out "$1" --profile quick --published none --rules "${2:-1}" > "$1/out" 2>&1
     is "$? $(cat "$1/out")" "0 " "$1: the report is written without a word"
 }
 verdict() { # verdict NAME CLAIM QUANTITY SETTING: of the first words of both

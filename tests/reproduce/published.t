@@ -13,6 +13,7 @@ world() {
     mkdir -p "$1/figures/target_image/small" "$1/figures/target_image/health" "$data" "$1/target_image/runs/base/samples"
     printf '# name\tmethod\talpha\tseed\tcomplete\n' > "$data/runs.tsv"
     : > "$data/skipped.txt"
+    echo 1 > "$data/rules.txt"
     for setting in orw:0 orw:0.3 orw:0.8 offline:0; do
         for seed in $(seq "$2"); do
             name=${setting%:*}-alpha${setting#*:}-seed$seed
@@ -31,17 +32,25 @@ world() {
         done
     done
     touch "$1/target_image/runs/base/samples/final.h5" "$1/figures/stamp"
-    for file in reward_vs_update.svg reward_vs_update.png reward_vs_update.about page-alpha.pdf health/x.svg small/grid-base.png; do echo "$file" > "$1/figures/target_image/$file"; done
+    for file in reward_vs_update.svg reward_vs_update.png reward_vs_update.about page-alpha.png page-alpha.pdf health/x.svg small/grid-base.png; do echo "$file" > "$1/figures/target_image/$file"; done
     printf '# when\tstage\tprofile\tranks\tseconds\toutcome\nx\trun/target_image\tstandard\t4\t7200\tdone\n' > "$1/times.tsv"
     "$ORW_ROOT/analysis/report.pl" --out "$1" --profile standard --published none
 }
 publish() { "$ORW_ROOT/scripts/publish-results.sh" "$@" --to "$PWD/public"; }
 verify() { "$ORW_ROOT/scripts/verify-published.sh" "$PWD/public"; }
+table() { tar -xzOf public/standard/target_image.tar.gz "target_image/$1"; }
+# change ARCHIVE SED FILE...: within an archive of target_image.
+change() {
+    tar -xzf "$1"
+    # shellcheck disable=SC2086
+    sed -i "$2" target_image/$3
+    tar -czf "$1" --remove-files target_image
+}
 sums() { (cd public && find . -type f -exec sha256sum {} + | sort); }
 
 world results 3 0.96
-echo odd > "results/figures/target_image/a\$(touch executed).svg"
-echo other > results/figures/target_image/notes.doc
+echo odd > "results/figures/data/target_image/runs/orw-alpha0-seed1/a\$(touch executed).tsv"
+echo drawn > results/figures/data/target_image/band.tsv
 sed -i "\$s/yes/no/" results/figures/data/target_image/runs.tsv
 printf "skipped run 'x': expected another\n" > results/figures/data/target_image/skipped.txt
 "$ORW_ROOT/analysis/report.pl" --out results --profile standard --published none
@@ -49,22 +58,22 @@ run publish results
 is "$status $err" "0 " "results are published"
 exists public/standard/claims.tsv "the claims"
 is "$(cut -f 1-11 public/standard/claims.tsv)" "$(cut -f 1-11 results/claims.tsv)" "are those of the report"
-exists public/standard/figures/target_image/reward_vs_update.svg "figures"
-exists public/standard/figures/data/target_image/runs/orw-alpha0-seed1/provenance.tsv "configuration and provenance of every run"
+is "$(cd public/standard && echo figures/*/*)" figures/target_image/page-alpha.png "of the figures those that pages show"
+like "$(table runs/orw-alpha0-seed1/provenance.tsv)" ^configuration "configuration and provenance of every run"
+unlike "$(tar -tzf public/standard/target_image.tar.gz)" 'band\|touch' "no table that can be computed again, none with a strange name"
 is "$(cd public/standard/samples/target_image && echo *)" "base.png offline-alpha0-seed1.png orw-alpha0-seed1.png orw-alpha0.3-seed1.png orw-alpha0.8-seed1.png" \
     "final samples of one seed per setting"
 is "$(find public -name '*.h5' -o -name '*.pdf' -o -path '*/health/*' | head -n 1)" "" "no checkpoints, nothing that can be drawn again"
-like "$out" "left out: a file with a strange name, .*touch" "what is left out is said: a strange name"
-like "$out" "left out: target_image/notes.doc" "another kind of file"
 like "$out" "offline-alpha0-seed3 is not complete: it does not count" "a run that is not complete"
 like "$out" "target_image: skipped run 'x'" "and what could not be read"
 is "$(find . -name executed)" "" "nothing is executed"
-like "$(cat public/README.md)" "| C1 | .* | mnist-train | reproduced | 9 reproduced |\|| C1 | .* | mnist-train | reproduced |" "the page lists the claims"
-like "$(cat public/README.md)" "on Test CPU; 2.0 hours, 8.0 core-hours by the clock, beside other work; commits abc" "the machine and the time"
+like "$(cat public/README.md)" "^| C1 .* | standard, mnist | not tested | reproduced † | 1 | .* | 0.96 (" "the page has two verdicts, the mark and the version"
+like "$(cat public/README.md)" "| 12 | Test CPU | 8.0 |" "runs, machine and core-hours"
 run verify
 is "$status $err" "0 " "every verdict is computed again"
 like "$out" "^standard${tab}C1${tab}mnist-train${tab}reproduced: as published" "and is told"
 before=$(sums)
+printf 'y\tfigures\tstandard\t1\t9\tdone\n' >> results/times.tsv
 run publish results
 is "$status $(sums)" "0 $before" "published again: the same bytes"
 
@@ -72,7 +81,7 @@ is "$status $(sums)" "0 $before" "published again: the same bytes"
 edited() { # edited FILE SED NAME PATTERN [sums]
     cp "public/$1" keep
     cp public/SHA256SUMS keep.sums
-    sed -i "$2" "public/$1"
+    case $1 in *.gz) change "public/$1" "$2" "$member" ;; *) sed -i "$2" "public/$1" ;; esac
     [ -z "${5-}" ] || (cd public && find . -type f ! -name SHA256SUMS | sort | sed 's,^\./,,' | xargs sha256sum > SHA256SUMS)
     run verify
     [ "$status" -eq 2 ] && [ "$(printf '%s\n' "$err" | grep -c .)" -eq 1 ] && printf '%s' "$err" | grep -q "$4"
@@ -80,17 +89,20 @@ edited() { # edited FILE SED NAME PATTERN [sums]
     cp keep "public/$1"
     cp keep.sums public/SHA256SUMS
 }
-evaluation=standard/figures/data/target_image/runs/orw-alpha0-seed1/evaluation.tsv
+evaluation=standard/target_image.tar.gz member=runs/orw-alpha0-seed1/evaluation.tsv
 cp "public/$evaluation" keep.evaluation
 edited $evaluation '$s/0\.9/0.8/' "an edited table is named" "public/$evaluation: not as it was published"
 edited standard/claims.tsv 's/partly\|not reproduced/reproduced/; s/0\.95/0.97/' "so is an edited verdict" "public/standard/claims.tsv: not as it was"
 edited standard/claims.tsv 's/	0\.96	/	0.99	/' "with its sum made to fit, too" "public/standard/claims.tsv: '.*' is not what its tables give" sums
 edited $evaluation '$s/0\.958/0.858/' "and a table that its verdicts do not fit" "is not what its tables give" sums
+edited standard/target_image-methods.tsv 's/0\.96/0.99/' "and the table of methods" "methods.tsv: not what its runs" sums
+member=rules.txt
+edited $evaluation 's/1/7/' "rules that the analysis does not have" "target_image/rules.txt: found version '7' of the rules, expected 1 to 2" sums
 edited README.md 's/reproduced/proven/' "the page as well" "README.md: not what the tables of claims give" sums
-mv public/standard/figures/target_image/reward_vs_update.png keep.png
+mv public/standard/figures/target_image/page-alpha.png keep.png
 run verify
-is "$status $(printf '%s' "$err" | grep -c 'reward_vs_update.png: not as it was published')" "2 1" "a file that is missing is named"
-mv keep.png public/standard/figures/target_image/reward_vs_update.png
+is "$status $(printf '%s' "$err" | grep -c 'page-alpha.png: not as it was published')" "2 1" "a file that is missing is named"
+mv keep.png public/standard/figures/target_image/page-alpha.png
 echo more > public/standard/more.tsv
 fails "public/standard/more.tsv: not in SHA256SUMS" "one too many, too" verify
 rm public/standard/more.tsv
@@ -103,14 +115,14 @@ mv results/figures/data/target_image other-tables
 mv results/figures/target_image other-figures
 mkdir -p results/figures/data/theory/runs results/figures/theory
 printf '# name\tmethod\talpha\tseed\tcomplete\n' > results/figures/data/theory/runs.tsv
-echo tilt > results/figures/theory/tilt.svg
-run publish results
+echo tilt > results/figures/theory/tilt.png
+run publish results --figure theory/tilt
 like "$out" "target_image stays as it was published" "another experiment's results are published: the first one's stay"
-is "$(sums | grep -c "$(sha256sum < keep.evaluation | cut -d ' ' -f 1)")$(cat public/standard/figures/theory/tilt.svg)" "1tilt" "beside the new"
+is "$(sums | grep -c "$(sha256sum < keep.evaluation | cut -d ' ' -f 1)")$(cat public/standard/figures/theory/tilt.png)" "1tilt" "beside the new"
 like "$(grep '^C1	the whole' public/standard/claims.tsv)" "reproduced" "with their verdicts"
 run verify
 is "$status$err" 0 "which can be computed again"
-rm -r results/figures/data/theory results/figures/theory public/standard/figures/theory public/standard/figures/data/theory public/standard/samples/theory
+rm -r results/figures/data/theory results/figures/theory public/standard/figures/theory public/standard/theory.tar.gz
 mv other-tables results/figures/data/target_image
 mv other-figures results/figures/target_image
 run publish results
@@ -119,12 +131,15 @@ is "$(sums)" "$before" "removed there, it goes with the next"
 # Too large: nothing changes.
 head -c 26000000 /dev/zero > results/figures/target_image/large.png
 before=$(sums)
-run publish results
+run publish results --figure target_image/large
 is "$status $(printf '%s' "$err" | grep -c 'expected at most 25000000; largest: ./figures/target_image 26.0 MB')" "2 1" "more than 25 MB is refused, saying what is large"
 is "$(sums)$(find public -name '.*' -type d)" "$before" "and what was published stays as it was"
+truncate -s 3100000 results/figures/target_image/large.png
+run "$ORW_ROOT/scripts/publish-results.sh" results --figure target_image/large --to source/results/published
+like "$status $err" "^2 .* bytes would change, expected at most 3000000" "the source's history grows by 3 MB at most"
 rm results/figures/target_image/large.png
 run publish results --thin 4
-is "$(cut -f 1 public/standard/figures/data/target_image/runs/orw-alpha0-seed1/metrics.tsv | paste -sd ' ')" "# round 0 4 8 9" "rows can be thinned, the last one stays"
+is "$(table runs/orw-alpha0-seed1/metrics.tsv | cut -f 1 | paste -sd ' ')" "# round 0 4 8 9" "rows can be thinned, the last one stays"
 run verify
 is "$status$err" 0 "and verdicts are still those of the tables"
 
@@ -134,8 +149,8 @@ run publish results --tables
 is "$status $(printf '%s' "$err" | grep -c 'has figures and samples, expected tables alone')" "2 1" "figures that are published are not lost to tables"
 run publish results --tables --profile quick
 is "$status$err" 0 "tables can be published alone"
-is "$(find public/quick ! -type d ! -name '*.tsv' ! -name skipped.txt)" "" "without figures or samples"
-like "$(sed -n '/^## quick/,$p' public/README.md)" "^| C1 | reward at the end | alpha=0 | mnist-train | 0.96 | .* to .* | 3 |" "the page has their numbers"
+is "$(find public/quick -name '*.png')" "" "without figures or samples"
+like "$(cat public/README.md)" "(quick/claims.tsv), no evidence for a claim" "the page leads to their numbers"
 run verify
 is "$status$err" 0 "and they can be computed again"
 run publish results --profile quick
@@ -143,15 +158,26 @@ is "$status $(printf '%s' "$err" | grep -c 'has tables alone, expected --tables'
 mv public/standard aside
 world quickly 3 0.96
 "$ORW_ROOT/analysis/report.pl" --out quickly --profile quick --published "$PWD/public"
-is "$(grep -c agrees quickly/claims.tsv) $(grep -c 'Verdicts are those of the published' quickly/report.html)" "$(grep -c '[0-9]	agrees$' quickly/claims.tsv) 0" "numbers are held against them, verdicts are not taken from them"
+is "$(grep -c agrees quickly/claims.tsv) $(grep -c 'Verdicts are those of the published' quickly/report.html)" "$(grep -c '[0-9]	agrees	' quickly/claims.tsv) 0" "numbers are held against them, verdicts are not taken from them"
 mv aside public/standard
 rm -r public/quick results/figures/data/target_image/x.gp
 run publish results --thin 4
-for arguments in "" "nowhere" "results --thin 0" "results --frob" "results more" "results --profile big"; do
+for arguments in "" "nowhere" "results --thin 0" "results --figure no/such" "results --frob" "results more" "results --profile big"; do
     # shellcheck disable=SC2086
     run publish $arguments
     is "$status $(printf '%s\n' "$err" | grep -c .)" "2 1" "publish-results.sh '$arguments' is refused in one line"
 done
+
+# As the first release published: unpacked, fewer columns, no version named.
+mkdir -p first/standard
+cp -r results/figures first/standard
+rm first/standard/figures/data/target_image/rules.txt
+cut -f 1-15 results/claims.tsv > first/standard/claims.tsv
+(cd first && find standard -type f -exec sha256sum {} + > SHA256SUMS)
+run "$ORW_ROOT/scripts/verify-published.sh" first
+like "$status $out" "^0 standard${tab}C1.*reproduced: as published${tab}rules 1" "an older publication is recomputed by its own rules"
+run "$ORW_ROOT/scripts/verify-published.sh"
+is "$status$err" 0 "the source's own publication is what its tables give: version 1 of the rules has not moved"
 
 # Beside published numbers.
 beside() { "$ORW_ROOT/analysis/report.pl" --out "$1" --profile standard --published "$PWD/public"; }
@@ -171,12 +197,12 @@ is "$(agreement far 'reward at the end' alpha=0)" "0.96 differs" "and no more"
 world short 3 0.961
 cp -r public settled
 sed -i 's/^configuration.*/configuration\t[finetune]\\nrounds = 2/' short/figures/data/target_image/runs/*/provenance.tsv
-sed -i 's/^configuration.*/configuration\t[finetune]\\nrounds = 30/' settled/standard/figures/data/target_image/runs/*/provenance.tsv
+change settled/standard/target_image.tar.gz 's/^configuration.*/configuration\t[finetune]\\nrounds = 30/' 'runs/*/provenance.tsv'
 "$ORW_ROOT/analysis/report.pl" --out short --profile standard --published "$PWD/settled"
 is "$(agreement short 'reward at the end' alpha=0)" "0.96 -" "runs with other settings than the published ones neither agree nor differ"
 like "$(cat short/report.html)" "target_image: the published runs have other settings (finetune.rounds)" "which the page says"
 like "$(cat one/report.html)" 'Verdicts are those of the published evidence (results/published)' "the page says whose the verdicts are"
-like "$(cat one/report.html)" 'v-reproduced">reproduced</span><div class=say>as published; here: not tested</div>' "and what these runs alone would say"
+like "$(cat one/report.html)" 'v-reproduced">reproduced</span></div></div><div class=say>as published (rules 1; † .*); here: not tested / not tested (rules 1)' "and what these runs alone would say"
 sed -i 's/^x.*/x	run\/target_image	quick	4	1	done/' one/times.tsv
 "$ORW_ROOT/analysis/report.pl" --out one --profile quick --published "$PWD/public"
 is "$(agreement one 'reward at the end' alpha=0)" "- -" "another profile's numbers are not held against these"
@@ -184,7 +210,7 @@ like "$(cat one/report.html)" 'No numbers of this profile are published' "and th
 while read -r profile data claim verdict; do
     mkdir -p "two/$profile"
     [ -f "two/$profile/claims.tsv" ] || head -n 1 public/standard/claims.tsv > "two/$profile/claims.tsv"
-    printf '%s\tthe whole claim\tall\t-\t-\t-\t-\t3\t%s\t%s\t%s\t-\t-\t-\t-\n' "$claim" "$verdict" "$data" "$profile" >> "two/$profile/claims.tsv"
+    printf '%s\tthe whole claim\tall\t-\t-\t-\t-\t3\t%s\t%s\t%s\t-\t-\t-\t-\t-\t1\tnot tested\t%s\t-\n' "$claim" "$verdict" "$data" "$profile" "$verdict" >> "two/$profile/claims.tsv"
 done <<END
 standard mnist C1 reproduced
 standard scenes C13 not tested
@@ -198,11 +224,8 @@ is "$(perl -I"$ORW_ROOT/analysis/perl" -MOrw::Compare=published_verdicts -e 'my 
 for of in "standard target_image mnist reproduced" "cubes compression photos partly"; do
     # shellcheck disable=SC2086
     set -- $of
-    mkdir -p "two/$1/figures/data/$2/runs/a"
-    printf 'data.train\t%s sha256 00\n' "$3" > "two/$1/figures/data/$2/runs/a/provenance.tsv"
-    printf 'C7\tthe whole claim\tall\t-\t-\t-\t-\t3\t%s\t%s\t%s\t-\t-\t-\t-\n' "$4" "$3" "$1" >> "two/$1/claims.tsv"
+    printf 'C7\tthe whole claim\tall\t-\t-\t-\t-\t3\t%s\t%s\t%s\t-\t-\t-\t-\t%s\t1\tnot tested\t%s\t-\n' "$4" "$3" "$1" "$2" "$4" >> "two/$1/claims.tsv"
 done
-mkdir -p two/standard/figures/target_image two/cubes/figures/compression
 is "$(perl -I"$ORW_ROOT/analysis/perl" -MOrw::Compare=published_verdicts -e 'my $v = published_verdicts("two"); print join " ", map { "$_=$v->{$_}{verdict}" } grep { /^C7/ } sort keys %$v')" \
     "C7=reproduced C7|compression=partly C7|mnist=reproduced C7|photos=partly C7|target_image=reproduced" "of a claim that two experiments test, by experiment"
 rule() { perl -I"$ORW_ROOT/analysis/perl" -MOrw::Compare=agreement -e 'my ($a, $b) = map { my %r; @r{qw(ours low high n)} = split /,/; \%r } @ARGV; print agreement($a, $b)' "$1" "$2"; }

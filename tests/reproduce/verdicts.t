@@ -14,6 +14,7 @@ use target_image::claims;
 use text_image::claims;
 use theory::claims;
 
+$Orw::Rules::IN_FORCE = 1; # what version 2 adds: rules.t
 my @noise;
 $SIG{__WARN__} = sub { push @noise, @_ };
 
@@ -23,6 +24,15 @@ sub memory { my ($names, @rows) = @_; return { names => $names, rows => \@rows }
 sub verdict_of { my ($verdict) = @_; return $verdict }
 # A run's evaluations: what each column starts from, and ends with.
 sub evaluations { my (%of) = (count => [ 64, 64 ], @_); my @names = sort keys %of; return memory([ 'round', @names ], [ 0, map { $of{$_}[0] } @names ], [ 9, map { $of{$_}[1] } @names ]) }
+# Runs by setting, with the provenance that those called orw-tauTAU would have.
+sub swept {
+    my (%runs) = @_;
+    for my $setting (keys %runs) {
+        my ($tau) = $setting =~ /^orw-tau([\d.]+)/ or next;
+        $_->{about} = { 'run.weight.tau' => $tau } for map { values %$_ } values %{ $runs{$setting} };
+    }
+    return \%runs;
+}
 sub judged {
     my ($rows, $claim, $quantity, $setting) = @_;
     return (grep { $_->{claim} eq $claim && index($_->{quantity}, $quantity) == 0 && $_->{setting} eq $setting } @$rows)[0];
@@ -196,6 +206,7 @@ sub digits {
     }
     delete $runs{orw}{0.8}{3} if $of{missing};
     $runs{'orw-tau9000-normalisemean'} = $of{harsh} if $of{harsh};
+    swept(%runs);
     return \%runs if $of{runs};
     no warnings 'redefine';
     local *target_image::claims::load = sub { return \%runs };
@@ -262,7 +273,7 @@ is(judged($rows, 'C1', 'reward at the end', 'alpha=0')->{verdict}, 'reproduced',
 $rows = digits(harsh => digits(runs => 1, spread0 => 0.01, 'spread0.3' => 0.01)->{orw});
 is(judged($rows, 'C2', 'even fraction', "alpha=$_->[0], tau=9000")->{verdict}, $_->[1], "next to no variance, alpha = $_->[0]: $_->[1]")
     for [ 0, 'reproduced' ], [ 0.3, 'suspect' ]; # a collapse is one image
-my $mild = { orw => digits(runs => 1)->{orw}, 'orw-tau1' => digits(runs => 1)->{orw} };
+my $mild = swept(orw => digits(runs => 1)->{orw}, 'orw-tau1' => digits(runs => 1)->{orw});
 is(judged([ target_image::claims::second_claim($mild, {}, $_->[0]) ], 'C2', 'share of the most common', $_->[1])->{setting}, $_->[1],
     "C2 beside a main sweep at tau = $_->[0]: $_->[1]") for [ 3, 'alpha=0' ], [ 0.5, 'alpha=0, tau=1' ];
 
@@ -274,7 +285,7 @@ sub at_temperature {
         judge_confidence => [ 0.9, 0.9 ], pairwise_variance => [ 0.4, $variance // 0.3 ], %digit) } 1 .. 3 } };
 }
 my %heated = ('orw-tau0.5' => at_temperature(0.96, 0.1, 0.4), 'orw-tau10' => at_temperature(0.99, 0, 0.9), control => at_temperature(0.51, 0.1, 0.1));
-sub temperatures { return [ target_image::claims::temperatures({ %heated, @_ }, {}) ] }
+sub temperatures { return [ target_image::claims::temperatures(swept(%heated, @_), {}) ] }
 $rows = temperatures();
 is(judged($rows, 'C12', @$_)->{verdict}, 'reproduced', "C12: $_->[0], $_->[1]") for [ 'reward: change', 'tau=0' ], [ 'reward at the end', 'tau=0.5' ],
     [ 'share of the rarest even digit', 'tau=0.5' ], [ 'share of the most common digit', 'tau=10' ], [ 'the whole', 'all' ];

@@ -6,13 +6,16 @@ package Orw::Compare;
 use strict;
 use warnings;
 use Exporter 'import';
-use Orw::Runs qw(data_set);
-use Orw::Tables qw(read_list read_provenance number tables_below t_value);
-our @EXPORT_OK = qw(tables_alone published_profiles evidence_profiles published_claims published_verdicts agreement COLUMNS);
+use File::Temp qw(tempdir);
+use Orw::Losses qw(LOSSES);
+use Orw::Tables qw(lines_of read_list number tables_below t_value);
+use Orw::Text qw(warning);
+our @EXPORT_OK = qw(tables_alone published_profiles evidence_profiles published_tables published_rows published_claims published_verdicts agreement COLUMNS);
 
 our @PROFILES = qw(paper standard photographs cubes quick methods controls fashion smoke); # the best evidence first
 use constant COLUMNS => qw(claim quantity setting paper ours low high n verdict dataset profile published published_low published_high
-    agreement);
+    agreement experiment rules paper_loss control_variate mark);
+my $FIRST_COLUMNS = 15;                         # of the first release, whose rules are version 1
 my $ROUNDING = 5e-4;                            # numbers are printed with four digits
 
 # Profiles with a table of claims in the folder of published results, the best first.
@@ -21,36 +24,32 @@ sub published_profiles { my ($folder) = @_; return grep { -f "$folder/$_/claims.
 # Whether a profile was published without figures: numbers to hold one's own against, no evidence.
 sub tables_alone {
     my ($folder, $profile) = @_;
-    return -d "$folder/$profile/figures/data" && !grep { -d && !m{/data\z} } glob "\Q$folder\E/$profile/figures/*";
+    return -f "$folder/$profile/tables-alone.txt" || -d "$folder/$profile/figures/data" && !grep { -d && !m{/data\z} } glob "\Q$folder\E/$profile/figures/*";
 }
 
 sub evidence_profiles { my ($folder) = @_; return grep { !tables_alone($folder, $_) } published_profiles($folder) }
 
-# The lines of a table of claims, by "claim|quantity|setting|dataset".
-sub published_claims {
-    my ($file) = @_;
-    my $table = read_list($file, COLUMNS) or return {};
-    my %rows;
-    for my $cells (@{ $table->{rows} }) {
-        my %row;
-        @row{ (COLUMNS) } = @$cells;
-        $rows{ join '|', @row{qw(claim quantity setting dataset)} } = \%row;
+# A folder with the tables of a published profile, a folder per experiment (scripts/published.sh). It lasts as long as the process.
+sub published_tables {
+    my ($profile) = @_;
+    return "$profile/figures/data" if -d "$profile/figures/data";
+    my $tables = tempdir(CLEANUP => 1);
+    for my $archive (grep { /\.tar\.gz\z/ } tables_below($profile, '*')) {
+        system('tar', '-xzm', '--no-same-owner', '--force-local', '-f', $archive, '-C', $tables) == 0 or warning("$archive: not read: cannot be unpacked");
     }
-    return \%rows;
+    return $tables;
 }
 
-# Which experiments a profile was published of, by data set: { DATASET }{ EXPERIMENT }.
-sub experiments_on {
-    my ($folder) = @_;
-    my (%on, %seen);
-    for my $file (tables_below($folder, '*', 'runs', '*', 'provenance.tsv')) {
-        my ($experiment) = $file =~ m{([^/]+)/runs/[^/]+/[^/]+\z};
-        next if $seen{$experiment}++;
-        my ($train) = map { $_->[1] } grep { $_->[0] eq 'data.train' } read_provenance($file);
-        $on{ data_set($train) // next }{$experiment} = 1 if defined $train;
-    }
-    return \%on;
+# The lines of a table of claims, each by COLUMNS.
+sub published_rows {
+    my ($file) = @_;
+    my $first = ((lines_of($file) || [])->[0] // '') =~ /\tagreement\z/;
+    my $table = read_list($file, $first ? (COLUMNS)[ 0 .. $FIRST_COLUMNS - 1 ] : COLUMNS) or return;
+    return map { my %row; @row{ (COLUMNS) } = (@$_, '-', 1, 'unknown', 'unknown', '-'); \%row } @{ $table->{rows} };
 }
+
+# The same by "claim|quantity|setting|dataset".
+sub published_claims { return { map { join('|', @$_{qw(claim quantity setting dataset)}) => $_ } published_rows($_[0]) } }
 
 # Verdicts on claims as a whole, each of the best profile that tests it, { verdict, dataset }: by "claim|dataset", by "claim|experiment" on whatever
 # data set, and by the claim alone.
@@ -59,10 +58,9 @@ sub published_verdicts {
     my %verdicts;
     for my $profile (evidence_profiles($folder)) {
         my $here = published_claims("$folder/$profile/claims.tsv");
-        my $on = experiments_on("$folder/$profile/figures/data");
         for my $row (map { $here->{$_} } sort keys %$here) {
-            next if $row->{quantity} ne 'the whole claim' || $row->{verdict} eq 'not tested';
-            $verdicts{"$row->{claim}|$_"} //= $row for $row->{dataset}, sort keys %{ $on->{ $row->{dataset} } || {} };
+            next if $row->{quantity} ne 'the whole claim' || !grep { !/\A(?:not tested|unknown)\z/ } @$row{ 'verdict', LOSSES };
+            $verdicts{"$row->{claim}|$_"} //= $row for grep { $_ ne '-' } @$row{qw(dataset experiment)};
             $verdicts{ $row->{claim} } //= $row;
         }
     }

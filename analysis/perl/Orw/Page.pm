@@ -196,9 +196,9 @@ h1 { font-size: 1.6rem; margin-bottom: .5rem } h2 { font-size: 1.25rem; margin-t
 table { border-collapse: collapse; font-size: .86rem; font-variant-numeric: tabular-nums } .wide { overflow-x: auto; overflow-wrap: normal }
 th, td { text-align: left; padding: .2rem .8rem .2rem 0; border-bottom: 1px solid var(--line); vertical-align: top } td { max-width: 28rem }
 .claim { border-bottom: 1px solid var(--line); padding: .5rem 0 }
-.head { display: grid; grid-template-columns: 2.6rem minmax(0, 1fr) 11rem 150px 13.5rem; gap: 0 1rem; align-items: center }
+.head { display: grid; grid-template-columns: 2.6rem minmax(0, 1fr) 18rem 150px 13.5rem; gap: 0 1rem; align-items: center }
 .head > strong, .head > span { align-self: start } .say { font-size: .8rem; color: var(--quiet) } .spark { width: 150px; height: 44px; display: block }
-.pair { display: flex; gap: .4rem } .pair > div { width: 6.5rem } .corner { width: 6.5rem; image-rendering: pixelated; border-radius: 3px; display: block }
+.both { display: flex; flex-wrap: wrap; gap: 0 .8rem; margin-bottom: .2rem } .pair { display: flex; gap: .4rem } .pair > div { width: 6.5rem } .corner { width: 6.5rem; image-rendering: pixelated; border-radius: 3px; display: block }
 @media (max-width: 60rem) { .head { grid-template-columns: 2.6rem minmax(0, 1fr) } .head > :nth-child(n + 3) { grid-column: 2; margin-top: .3rem } }
 .verdict { padding: .05rem .5rem; border-radius: .6rem; white-space: nowrap; color: #fff; background: #6b6b6b }
 .v--, .v-unknown { background: none; color: inherit; padding: 0 } .v-reproduced, .v-holds, .v-converged, .v-agrees { background: #00775a }

@@ -4,15 +4,16 @@ package Orw::Tables;
 
 use strict;
 use warnings;
+use Encode ();
 use Exporter 'import';
 use Orw::Text qw(quoted warning);
-our @EXPORT_OK = qw(read_table read_list read_pairs read_provenance column number last_of first_of at_x t_value interval differences tables_below);
+our @EXPORT_OK = qw(lines_of read_table read_list read_pairs read_provenance column number last_of first_of at_x t_value interval differences tables_below);
 
 our $LARGEST = 64 << 20; # bytes; a table of a run has some thousand lines
 my $CONTROL = qr/[\x00-\x08\x0b-\x1f\x7f]/;
 
 # A file's lines, without their ends; undef where there is none, and with a warning where it cannot be what was asked for, as it holds
-# strange bytes.
+# strange bytes. What Windows and spreadsheets add is taken off: a byte order mark, UTF-16, their line ends, empty lines at the end, quotes.
 sub lines_of {
     my ($path, $strange) = @_;
     return undef unless -e $path;
@@ -20,9 +21,26 @@ sub lines_of {
     return refused($path, sprintf 'has %d bytes, expected at most %d', -s _, $LARGEST) if -s _ > $LARGEST;
     open my $file, '<:raw', $path or return refused($path, "$!");
     my $text = do { local $/; <$file> } // '';
-    return refused($path, 'holds bytes that no text has') if $text =~ $strange;
-    return refused($path, 'ends within a line') if $text =~ /[^\n]\z/;
-    return [ split /\n/, $text ];
+    if ($text =~ /\A(?:\xff\xfe|\xfe\xff)/) {
+        $text = eval { Encode::encode('UTF-8', Encode::decode('UTF-16', $text, Encode::FB_CROAK)) } // return refused($path, 'is damaged UTF-16');
+    }
+    $text =~ s/\A\xef\xbb\xbf//;
+    $text =~ s/\r+\n|\r/\n/g;
+    return refused($path, 'holds bytes that no text has') if $text =~ ($strange // $CONTROL);
+    return refused($path, 'ends within a line') if length $text && substr($text, -1) ne "\n";
+    $text =~ s/(?<![^\t\n])"((?:[^"\t\n]++|"")*)"(?=[\t\n])/$1 =~ s{""}{"}gr/ge;
+    my @lines = split /\n/, $text;
+    pop @lines while @lines && $lines[-1] !~ /\S/;
+    return \@lines;
+}
+
+# A table's lines, without the empty columns that a spreadsheet leaves at the right.
+sub table_lines {
+    my ($path) = @_;
+    my $lines = lines_of($path) or return undef;
+    return refused($path, "has '$1' between its columns, expected tabs") if @$lines && $lines->[0] =~ /\A"?# ?\w+"?([,;])[^\t]*\z/;
+    if (my ($empty) = ($lines->[0] // '') =~ /(\t+)\z/) { s/$empty\z// for @$lines }
+    return $lines;
 }
 
 sub refused {
@@ -38,7 +56,7 @@ sub cells { my ($line) = @_; return $line =~ /\t/ ? split(/\t/, $line, -1) : spl
 # is anything else is not read at all.
 sub read_table {
     my ($path) = @_;
-    my $lines = lines_of($path, $CONTROL) or return undef;
+    my $lines = table_lines($path) or return undef;
     my $table = { path => $path, names => [], rows => [] };
     for my $i (0 .. $#$lines) {
         my $line = $lines->[$i];
@@ -49,7 +67,9 @@ sub read_table {
             my $where = 'line ' . ($i + 1);
             return refused($path, sprintf '%s has %d cells, expected %d', $where, scalar @cells, scalar @{ $table->{names} })
                 if @cells != @{ $table->{names} };
-            for (@cells) { return refused($path, "$where: " . quoted($_) . ' is no number') unless /^[-+]?(nan|inf)\z/i || is_number($_) }
+            for (grep { !is_number($_) && !/^[-+]?(nan|inf)\z/i } @cells) {
+                return refused($path, "$where: " . quoted($_) . ' is no number' . (/^[-+]?\d+,\d/ ? ', expected a decimal point' : ''));
+            }
             push @{ $table->{rows} }, \@cells;
         }
     }
@@ -61,7 +81,7 @@ sub read_table {
 # A table of text, "# name TAB name ..." with the names that are expected; rows with another number of cells are warned of and left out.
 sub read_list {
     my ($path, @names) = @_;
-    my $lines = lines_of($path, $CONTROL) or return undef;
+    my $lines = table_lines($path) or return undef;
     my $table = { path => $path, names => \@names, rows => [] };
     return refused($path, 'has other columns than ' . join ' ', @names) unless @$lines && $lines->[0] eq '# ' . join("\t", @names);
     for my $i (1 .. $#$lines) {

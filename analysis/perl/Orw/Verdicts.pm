@@ -1,30 +1,35 @@
 package Orw::Verdicts;
 
 # What the verdicts on sweeps share: runs by method, alpha and seed, intervals held against bounds, lines of the claims' table. Rules:
-# analysis/README.md.
+# docs/results.md.
 
 use strict;
 use warnings;
 use Exporter 'import';
-use Orw::Runs qw(listed_runs);
+use Orw::Cost qw(scores_per_sample);
+use Orw::Losses qw(judged_runs);
+use Orw::Rules qw(since);
+use Orw::Runs qw(provenance_of);
 use Orw::Tables qw(read_table first_of last_of at_x interval differences);
 use Orw::Text qw(warning);
 our @EXPORT_OK = qw(load measured_later ends starts base values_of gain less row check too_few beyond above_zero mended suspicion doubted still_images holds
-    online_over_offline whole);
+    alike online_over_offline whole);
 
 our $SEEDS = 3;               # fewer decide nothing
 our $CONFIDENCE_LOST = 0.03;  # a judge that is less sure than it was of the base model's samples by more than this has become unsure
 our $MENDED = 0.5;            # of the share that was wrong at least this much is right at the end
 our $COUNTED = 0.95;          # a mean over less than this share of the samples leaves out what was worst
+our $ALIKE_WITHIN = 3;        # distance to real images of the same classes, as a multiple of the base model's
 my $SAME = 1e-4;              # base(): what differs by no more than this share of it is one value
 my $ROUNDING = 1e-12;         # what arithmetic on numbers of about 1 may differ by: no difference
 
-# load(DATA)->{METHOD}{ALPHA}{SEED} = the evaluation table of a complete run, with { run }, its name. measured_later(DATA, TABLE): of those that
+# load(DATA)->{METHOD}{ALPHA}{SEED} = the evaluation table of a complete run, with { run }, its name, and { about }, its provenance.
+# measured_later(DATA, TABLE): of those that
 # have it a table that was made from their samples afterwards.
 sub measured_later {
     my ($data, $name) = @_;
     my %runs;
-    for my $run (grep { $_->{complete} } listed_runs($data)) {
+    for my $run (grep { $_->{complete} } judged_runs($data)) {
         my $table = read_table("$data/runs/$run->{name}/$name.tsv") or next;
         $runs{ $run->{method} }{ 0 + $run->{alpha} }{ $run->{seed} } //= $table;
     }
@@ -33,7 +38,7 @@ sub measured_later {
 sub load {
     my ($data) = @_;
     my %runs;
-    for my $run (grep { $_->{complete} } listed_runs($data)) {
+    for my $run (grep { $_->{complete} } judged_runs($data)) {
         my $table = read_table("$data/runs/$run->{name}/evaluation.tsv");
         if (!$table) {
             warning("run '$run->{name}' is complete, but its evaluations cannot be read: it is not counted");
@@ -41,9 +46,20 @@ sub load {
         }
         my $place = \$runs{ $run->{method} }{ 0 + $run->{alpha} }{ $run->{seed} };
         if ($$place) { warning("run '$run->{name}' is '$$place->{run}' again: it is not counted") }
-        else { $$place = { %$table, run => $run->{name} } }
+        else { $$place = { %{ with_alike($data, $run, $table) }, run => $run->{name}, about => { map { @$_ } provenance_of($data, $run) } } }
     }
     return \%runs;
+}
+
+# What `orw alike` has measured afterwards joins the first evaluation and the last.
+sub with_alike {
+    my ($data, $run, $table) = @_;
+    my $later = read_table("$data/runs/$run->{name}/alike.tsv") or return $table;
+    my @names = qw(alike named_variance real_variance);
+    push @{ $table->{names} }, @names;
+    push @{ $table->{rows}[0] }, map { first_of($later, $_) } @names;
+    push @{ $table->{rows}[-1] }, map { last_of($later, $_) } @names;
+    return $table;
 }
 
 # By seed: a column's last value, and its first (round 0: the base model).
@@ -126,6 +142,9 @@ my %KIND = (
     least => { sign => 1, value => sub { $_[0] }, row => ' at the end', told => sub { sprintf 'is %.2f at the end', $_[0] } });
 our $UNSEEN = 'nothing tells';
 
+# The rule of version 2 that holds samples against real images that score alike.
+sub alike { return since(2) ? [ 'alike', 'within', $ALIKE_WITHIN, 'the squared Frechet distance to real images of the same classes' ] : () }
+
 # By seed, what a column is after and before, where both are known.
 sub after_and_before {
     my ($of, $name) = @_;
@@ -184,16 +203,29 @@ sub holds {
     return { reproduced => 'holds', 'not reproduced' => 'fails' }->{$verdict} || $verdict;
 }
 
-# C7: online minus offline at alpha = 0 at the largest number of scored samples that both have, seed by seed; RULES as
-# for suspicion().
+# The runs of offline weighting at alpha = 0, and at how many temperatures it was tried. Since version 2 those of its best setting.
+sub best_offline {
+    my ($runs) = @_;
+    my @tried = grep { $_ && keys %$_ >= $SEEDS } map { $runs->{$_}{0} } grep { /\Aoffline\b/ } sort keys %$runs;
+    return ($runs->{offline}{0} || {}, 1) unless since(2) && @tried;
+    my %tau = map { ($_->{about}{'run.tau'} // '') => 1 } map { values %$_ } @tried;
+    my $end = sub { interval(values %{ ends($_[0], 'reward_mean') })->{mean} // -9**9**9 };
+    return ((sort { $end->($b) <=> $end->($a) } @tried)[0], scalar keys %tau);
+}
+
+# Version 1 counts a sample once, version 2 every image that the reward has scored.
+sub price { return since(2) ? scores_per_sample($_[0]{about} || {}) : 1 }
+
+# C7: online minus offline at alpha = 0 at the largest cost that both have paid, seed by seed; RULES as for suspicion().
 sub online_over_offline {
     my ($runs, @rules) = @_;
-    my ($online, $offline) = ($runs->{orw}{0} || {}, $runs->{offline}{0} || {});
+    my ($online, $offline, $temperatures) = ($runs->{orw}{0} || {}, best_offline($runs));
     my (@online, @offline, @gain, $scored);
     for my $seed (sort { $a <=> $b } grep { $offline->{$_} } keys %$online) {
-        my ($at) = sort { $a <=> $b } grep { defined } map { last_of($_, 'samples_scored') } $online->{$seed}, $offline->{$seed};
+        my @both = ($online->{$seed}, $offline->{$seed});
+        my ($at) = sort { $a <=> $b } map { price($_) * last_of($_, 'samples_scored') } grep { defined last_of($_, 'samples_scored') } @both;
         next unless defined $at;
-        my ($on, $off) = map { at_x($_, 'samples_scored', 'reward_mean', $at) } $online->{$seed}, $offline->{$seed};
+        my ($on, $off) = map { scalar at_x($_, 'samples_scored', 'reward_mean', $at / price($_)) } @both;
         next unless defined $on && defined $off;
         push @online, $on;
         push @offline, $off;
@@ -201,11 +233,12 @@ sub online_over_offline {
         $scored = $at;
     }
     my $where = defined $scored ? "alpha=0, $scored samples scored" : 'alpha=0';
+    my $untuned = since(2) && $temperatures < 2 ? "$UNSEEN of offline at another tau" : undef;
     my @rows = (
         row('C7', 'reward, online', $where, undef, \@online, '-', 'compared in the next lines'),
         row('C7', 'reward, offline', $where, undef, \@offline, '-', 'compared in the next line'),
         row('C7', 'reward gained online, paired by seed', $where, 'more', \@gain,
-            doubted(above_zero(\@gain), map { suspicion($_, @rules) } $online, $offline)),
+            doubted(above_zero(\@gain), $untuned, map { suspicion($_, @rules) } $online, $offline)),
         still_images('C7', 'online, alpha=0', $online, @rules));
     return (@rows, whole('C7', @rows));
 }

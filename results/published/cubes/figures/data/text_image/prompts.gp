@@ -1,5 +1,0 @@
-title='Prompts that come out right - profile cubes'
-caption='By a judge that is no reward, mean over seeds; *: held out from pre-training; 384 samples per policy'
-table='prompts.tsv'
-columns='3'
-load here.'/text_image/prompts.gp'

@@ -1,5 +1,0 @@
-title='Digits at the end of fine-tuning - fashion-train, profile fashion'
-caption='Mean over seeds, of alpha = 0: 1, 0.8: 1; base: the same policies before any update'
-table='digits.tsv'
-columns='4'
-load here.'/target_image/digits.gp'

@@ -1,9 +1,0 @@
-columns='2'
-panels=' methods_reward_distance methods_reward_diversity'
-sheets='../../target_image/grid-base.png ../../target_image/grid-offline-alpha0.png ../../target_image/grid-alpha0.png ../../target_image/grid-alpha0.8.png'
-sizes=' 455 455 455 455 455 455 455 455'
-tall=1000
-rows=2
-under=' "base model" "offline, alpha=0" "orw, alpha=0" "orw, alpha=0.8"'
-lines='"Methods: target_image, profile fashion. Marks: at equal rewards, read off between evaluations. Sheets: samples of the first seed, by method and alpha."'
-load here.'/page.gp'

@@ -1,6 +1,0 @@
-title='Pre-training of the base model - fashion-train, profile fashion'
-caption='One base model, from which all runs start'
-table='base/metrics.tsv'
-xcolumn='1'
-ycolumn='3'
-load here.'/pretraining.gp'

@@ -1,5 +1,0 @@
-title='Digits at the end of fine-tuning - mnist-train, profile standard'
-caption='Mean over seeds, of alpha = 0: 3, 0.3: 3, 0.8: 3; base: the same policies before any update'
-table='digits.tsv'
-columns='5'
-load here.'/target_image/digits.gp'

@@ -1,6 +1,0 @@
-title='T4: W2 and its bound against alpha - profile standard'
-caption='Every seed and round; the estimate takes L from sampled Jacobians and is no bound'
-table='bound.tsv'
-column='1'
-label='alpha'
-load here.'/theory/bound.gp'

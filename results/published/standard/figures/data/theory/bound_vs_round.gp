@@ -1,6 +1,0 @@
-title='T4: W2 and its bound over training - profile standard'
-caption='alpha = 0, every seed; the estimate takes L from sampled Jacobians and is no bound'
-table='bound.tsv'
-column='2'
-label='round'
-load here.'/theory/bound.gp'

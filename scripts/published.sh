@@ -1,0 +1,30 @@
+# published.sh - the archives of results/published: PROFILE/EXPERIMENT.tar.gz holds the folder EXPERIMENT with the tables of all its runs.
+# shellcheck shell=bash
+
+# unpack_tables PROFILE_FOLDER TO: a folder per experiment in TO. The first release published them unpacked, in figures/data.
+unpack_tables() {
+    local archive
+    mkdir -p "$2"
+    [ ! -d "$1/figures/data" ] || cp -R "$1/figures/data/." "$2"
+    for archive in "$1"/*.tar.gz; do
+        [ ! -f "$archive" ] || tar -xzm --no-same-owner -C "$2" -f - < "$archive" 2> /dev/null || die "$archive: cannot be unpacked, expected it as it was published"
+    done
+    for archive in "$2"/*/; do
+        [ ! -d "$archive" ] || [ -f "$archive/rules.txt" ] || echo 1 > "$archive/rules.txt"
+    done
+}
+
+# pack_tables FOLDER ARCHIVE: the same tables give the same bytes. An archive that holds them stays, whichever gzip made it.
+pack_tables() {
+    tar -c --format=gnu --sort=name --mtime=@0 --owner=0 --group=0 --numeric-owner --mode=a=rX,u+w,a-s -C "${1%/*}" -f - "${1##*/}" > "$2.new"
+    gzip -dc "$2" 2> /dev/null | cmp -s - "$2.new" || gzip -9n < "$2.new" > "$2"
+    rm "$2.new"
+}
+
+# measured_tables FOLDER: what was measured, a file a line. analysis/figures.sh computes the other tables from these.
+measured_tables() {
+    local top='[^/]*\.tsv' # the theorems have no runs
+    [ ! -f "$1/runs.tsv" ] || top='runs\.tsv'
+    find "$1" -type f ! -path "$1/*[!A-Za-z0-9_./+-]*" ! -name weights.tsv ! -name cost.tsv -printf '%P\n' |
+        grep -Ex "$top|(skipped|rules)\.txt|(runs/[^/]*|others|base)/[^/]*\.tsv|[^/]*/evaluation\.tsv" || true
+}
