@@ -37,6 +37,7 @@ print <<'END';
 
 END
 claims();
+short_runs();
 profiles();
 
 # For a cell of a table in Markdown.
@@ -58,6 +59,13 @@ sub claims {
             (map { $_ eq 'not tested' ? $_ : "$_$marked" } @$whole{qw(paper_loss control_variate)}), $whole->{rules}, example($whole, @rows));
     }
     print "\n", %marks ? '† Until fresh seeds decide. ' . cell(join '; ', sort keys %marks) . ".\n\n" : '';
+}
+
+# Comparisons of methods decide no claim, but what they show of the paper's loss is not kept back.
+sub short_runs {
+    my @rows = grep { $_->{quantity} eq 'the whole claim' && $_->{paper_loss} ne 'not tested' } published_rows("$folder/methods/claims.tsv") or return;
+    print "The short runs of `methods` include the paper's loss at settings that were not tuned for it: ",
+        cell(join ', ', map { "$_->{claim} $_->{paper_loss}" } @rows), ".\n\n";
 }
 
 sub example {

@@ -132,7 +132,7 @@ like "$(cat $figures/reward_vs_alpha.svg)" "base model" "the base model has its 
 unlike "$(cat $figures/reward_vs_alpha.svg $figures/reward_vs_distance.svg)" "off its plot" "the paper's points stay away from other data"
 is "$(grep -c . $figures/../data/compression/end-reward_mean.tsv)" 2 "one point per alpha"
 like "$(cat $figures/grid-alpha0.3.about)" "mean 900 bytes" "sample sheets have the mean size under them"
-is "$(ls drawn/figures/data/compression/runs/*/tilted.tsv 2>&1 | wc -l) $(grep -c 'real images that are as small' log)" "1 0" "no judge, no distance to images that are as small"
+is "$(ls drawn/figures/data/compression/runs/*/tilted.tsv 2>&1 | wc -l) $(grep -c 'real images that score alike' log)" "1 0" "no judge, no distance to images that are as small"
 mkdir drawn/compression/classifier_b
 touch drawn/compression/classifier_b/model.h5
 cat > measuring << 'END'

@@ -1,4 +1,4 @@
-# recipes.t - the recipes of docs/gnuplot.md work as they are printed, on a small sweep that is run here.
+# recipes.t - the recipes of docs/results.md work as they are printed, on a small sweep that is run here.
 . "$ORW_ROOT/tests/tap.sh"
 needs gnuplot
 ln -s "$BUILD" build
@@ -10,34 +10,18 @@ build/bin/target_image "$("$ORW_ROOT/tests/smoke" smoke)" --out results/quick --
     --set classifier_b.updates=4 --set finetune.batch=16 --set solver.steps=2 --set finetune.rounds=6 --set evaluate.every=3 --set "samples.every=$every" \
     $(printf -- '--set %s ' $sweep) > run.log 2>&1 || { report 1 "a small sweep"; tail -n 3 run.log; done_testing; }
 
-awk '/^```sh$/ { on = 1; file = sprintf("recipe%02d.sh", ++n); next } /^```$/ { on = 0 } on { print > file }' "$ORW_ROOT/docs/gnuplot.md"
-is "$(grep -c '^```sh$' "$ORW_ROOT/docs/gnuplot.md")" "$(printf '%s\n' recipe*.sh | wc -l | tr -d ' ')" "every recipe is taken"
+awk '/^```sh$/ { on = 1; file = sprintf("recipe%02d.sh", ++n); next } /^```$/ { on = 0 } on { print > file }' "$ORW_ROOT/docs/results.md"
+is "$(grep -c '^```sh$' "$ORW_ROOT/docs/results.md")" "$(printf '%s\n' recipe*.sh | wc -l | tr -d ' ')" "every recipe is taken"
 for recipe in recipe*.sh; do
     if grep -q h5dump "$recipe" && ! command -v h5dump > /dev/null; then skip "$recipe: h5dump is not installed"; continue; fi
+    if grep -q h5py "$recipe" && ! /usr/bin/python3 -c 'import h5py' 2> /dev/null; then skip "$recipe: h5py is not installed"; continue; fi
     images=$(sed -n 's/^set output "\(.*\)"/\1/p' "$recipe")
-    said=$(sh -e "$recipe" 2> err)
-    is "$? $(grep -v '^$\|degree sign' err)" "0 " "$recipe runs without a word of complaint"
+    said=$(env "$(grep ^run= recipe01.sh)" sh -e "$recipe" 2> err)
+    is "$? $(grep -v '^$\|^data: \|degree sign' err)" "0 " "$recipe runs without a word of complaint"
     for image in $images; do
-        [ "$(head -c 8 "$image" 2> /dev/null | tr -dc A-Z)" = PNG ] && [ "$(wc -c < "$image")" -gt 4000 ]
-        report $? "and draws $image"
+        like "$(cat "$image")" 'id="gnuplot_plot_2"' "and draws $image"
     done
     if grep -q 'terminal dumb' "$recipe"; then like "$said" '\*' "and draws in text"; fi
 done
-
-awk '/^```sh$/ { on = 1; next } /^```$/ { on = 0 } on && /results\/quick\/target_image/' "$ORW_ROOT/README.md" | sed 's/ *#.*//' > lines
-[ "$(wc -l < lines)" -ge 4 ]
-report $? "the README has such lines as well"
-while read -r line; do
-    case $line in
-        h5dump*) command -v h5dump > /dev/null || continue ;;
-        */python3*) /usr/bin/python3 -c 'import h5py' 2> /dev/null || continue ;;
-    esac
-    sh -c "$line" > out 2> err
-    is "$? $(grep -v '^data: ' err)" "0 " "$line"
-done < lines
-
-column=$(sed -n "s/^gnuplot .*'metrics.tsv' using 2:\([0-9]*\).*/\1/p" "$ORW_ROOT/README.md")
-is "$(build/bin/orw export results/quick/target_image/runs/orw-alpha0-seed1/run.h5 metrics | head -n 1 | cut -f "2,${column:-1}")" \
-    "$(printf 'update\treward_mean')" "the README's curve is that of the reward"
 
 done_testing

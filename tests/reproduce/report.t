@@ -47,10 +47,10 @@ printf 'z\trun/toy\tquick\t1\t1.5\tup to date\n' >> holds/times.tsv
 judge holds
 for claim in C1 C2 C7; do is "$(verdict holds $claim 'the whole' all)" reproduced "all that holds: $claim is reproduced"; done
 is "$(head -n 1 holds/claims.tsv)" \
-    "$(printf 'claim quantity setting paper ours low high n verdict dataset profile published published_low published_high agreement' |
+    "$(printf 'claim quantity setting paper ours low high n verdict dataset profile published published_low published_high agreement experiment rules paper_loss control_variate mark' |
         sed "s/^/# /; s/ /$tab/2g")" \
     "claims.tsv names its columns"
-is "$(awk -F "$tab" 'NF != 15' holds/claims.tsv)" "" "every line has all of them"
+is "$(awk -F "$tab" 'NF != 20' holds/claims.tsv)" "" "every line has all of them"
 is "$(awk -F "$tab" '$1 == "C1" && $3 == "alpha=0" && /reward at the end/ { print $4, $5, $6, $7, $8, $10, $11 }' holds/claims.tsv)" \
     "0.995 0.96 0.955 0.965 3 mnist-train quick" "value, 95 % t interval of three seeds, data set and profile are right"
 is "$(awk -F "$tab" '$1 == "C7" && /online, paired/ { print $5, $6, $7 }' holds/claims.tsv)" "0.26 0.26 0.26" \

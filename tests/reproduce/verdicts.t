@@ -379,14 +379,18 @@ is_deeply([ column(read_table('t'), 'c') ], [], 'no such column');
 is(read_table(file('t', "# a\tb\n")), undef, 'a table without rows');
 is(read_table('none'), undef, 'no table');
 is(join(' ', map { number($_) // '-' } qw(1 -2.5e3 .5 5. 1e999 nan inf 0x10 1_000 1e), '1,5', '', ' 1', "1\n"), '1 -2500 0.5 5 - - - - - - - - - -', 'what a number is');
+my %saved = (Windows => "# a\tb\r\n1\t2\r\n\r\n", 'an old Mac' => "# a\tb\r1\t2\r", 'a byte order mark' => "\xef\xbb\xbf# a\tb\n1\t2\n",
+    'UTF-16' => "\xff\xfe" . "# a\tb\r\n1\t2\r\n" =~ s/./$&\0/gsr, 'quotes and empty cells' => qq("# a"\t"b"\t\n1\t"2"\t\n\t\t\n));
+is_deeply([ read_table(file('t', $saved{$_})), read_list('t', qw(a b)) ], [ ({ path => 't', names => [qw(a b)], rows => [ [ 1, 2 ] ] }) x 2 ], "as saved with $_")
+    for sort keys %saved;
 is(scalar warnings_of(), 0, 'none of this is worth a warning');
 my $asked = 0;
 for my $case (
     [ "# a b\n1\n", 'line 2 has 1 cells, expected 2' ], [ "# a b\n1\t2\t3\n", 'line 2 has 3 cells, expected 2' ],
     [ "# a b\n1\t2\n1\tx\n", "line 3: 'x' is no number" ], [ "# a b\n1\t\n", "line 2: '' is no number" ],
     [ "1\t2\n", 'line 1 has 2 cells, expected 0' ], [ "# a b\n1\t2\n3\t4", 'ends within a line' ],
-    [ "# a b\n1\t\0\n", 'holds bytes that no text has' ], [ "# a b\r\n1\t2\r\n", 'holds bytes that no text has' ],
-    [ "# a a\n1\t2\n", "has two columns 'a'" ], [ "# a b\n1\t0,5\n", "line 2: '0,5' is no number" ],
+    [ "# a b\n1\t\0\n", 'holds bytes that no text has' ], [ "# a;b\r\n1;2\r\n", "has ';' between its columns, expected tabs" ],
+    [ "# a a\n1\t2\n", "has two columns 'a'" ], [ "# a b\n1\t0,5\n", "line 2: '0,5' is no number, expected a decimal point" ],
     [ "# a\n" . '1' x 1000 . "x\n", "line 2: '" . '1' x 60 . "...' is no number" ],
     [ "\x89HDF\r\n\x1a\n" . "\0" x 100, 'holds bytes that no text has' ]) {
     my ($text, $why) = @$case;
@@ -403,7 +407,7 @@ is(read_table('fifo.tsv'), undef, 'a pipe that nobody writes to');
     is(read_table(file('large', "# a\n" . "1\n" x 100)), undef, 'a table that is too large');
 }
 is_deeply([ map { m{^(\S+): not read} } (warnings_of())[ -3 .. -1 ] ], [ 'folder.tsv', 'fifo.tsv', 'large' ], 'are named');
-is_deeply(read_list(file('l', "# a\tb\nx\ty z\n1\n\t\n"), qw(a b))->{rows}, [ [ 'x', 'y z' ], [ '', '' ] ], 'a list of text leaves out short rows');
+is_deeply(read_list(file('l', "# a\tb\nx\ty z\n1\n\t\n"), qw(a b))->{rows}, [ [ 'x', 'y z' ] ], 'a list of text leaves out short rows');
 like((warnings_of())[-1], qr/^l, line 3: not read: 1 cells, expected 2$/, 'which are named');
 is(read_list('l', qw(a c)), undef, 'a list with other columns is none');
 is_deeply([ read_pairs(file('p', "a.b\t1\t2\nc d\te\nf\n-x\t\n")) ], [ [ 'a.b', "1\t2\nc d\te\nf" ], [ '-x', '' ] ], 'pairs, of which values have lines');

@@ -25,7 +25,7 @@ sub lines_of {
         $text = eval { Encode::encode('UTF-8', Encode::decode('UTF-16', $text, Encode::FB_CROAK)) } // return refused($path, 'is damaged UTF-16');
     }
     $text =~ s/\A\xef\xbb\xbf//;
-    $text =~ s/\r+\n|\r/\n/g;
+    $text =~ s/\r\r?\n|\r/\n/g if $text =~ /\r/;
     return refused($path, 'holds bytes that no text has') if $text =~ ($strange // $CONTROL);
     return refused($path, 'ends within a line') if length $text && substr($text, -1) ne "\n";
     $text =~ s/(?<![^\t\n])"((?:[^"\t\n]++|"")*)"(?=[\t\n])/$1 =~ s{""}{"}gr/ge;
