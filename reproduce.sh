@@ -35,6 +35,7 @@ own='' # the file of --conf
 out=$PWD/results/ # the profile's folder in it
 yes=no
 replaced=no
+published=no
 quiet=no
 verbose=no
 options=() # for the experiments' programs
@@ -87,6 +88,7 @@ Options
   --run NAME       only this group of runs, or GROUP/NAME
   --out DIR        where results go (default results/PROFILE)
   --set KEY=VALUE  override a configuration key of every experiment that is run; may be repeated
+  --published      with figures: draw the published runs of the profile (default --out: results/PROFILE-published)
   --replaced       with clean: list and remove the results of other settings instead, which runs have moved aside to DIR.replaced-N
   -q, --quiet      no progress: stages, warnings, errors, where the results are
   -v, --verbose    each command; a line of progress every five seconds
@@ -119,6 +121,7 @@ parse_arguments() {
             --help | -h) usage || exit 2; exit 0 ;;
             --version) print_version "$me" || exit 2; exit 0 ;;
             --yes) yes=yes; continue ;;
+            --published) published=yes; continue ;;
             --replaced) replaced=yes; continue ;;
             --quiet | -q) quiet=yes; options+=(--quiet); continue ;;
             --verbose | -v) options+=(--verbose); verbose=yes; continue ;;
@@ -156,6 +159,7 @@ check_arguments() {
     elif ! [[ $profile =~ ^[a-z]+$ ]] || ! is_profile; then
         die "--profile: found '$profile', expected $("$root/scripts/profiles.sh" or)"
     fi
+    if [ "$published" = yes ] && [ "${stages[*]}" != figures ]; then die "--published: found without the stage figures alone"; fi
     if [ "$replaced" = yes ] && [ "${stages[*]}" != clean ]; then die "--replaced: found without the stage clean alone"; fi
     case $np in
         '') ;;
@@ -165,7 +169,7 @@ check_arguments() {
         die "--only: found '$only', expected one of: $(experiments | paste -sd ' ')"
     fi
     case $out in
-        "$PWD/results/") out=$out$profile ;;
+        "$PWD/results/") out=$out$profile; [ "$published" = no ] || out=$out-published ;;
         '') die "--out: found '', expected a folder" ;;
         *[[:cntrl:]]*) die "--out: found a line break or another control character in it, expected a name without" ;;
         /*) ;;

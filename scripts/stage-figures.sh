@@ -24,7 +24,11 @@ drawn=' ' # the experiments whose figures this process has drawn as they ended
 # stage_figures [EXPERIMENT]: all that are there, or those of one that has ended, and the report.
 stage_figures() {
     [ -x "$bin/orw" ] || die "$bin/orw: missing, $rebuild"
-    [ -n "$(find -L "$out" -path "$out/figures" -prune -o \( -name '*.h5' -o -path '*/runs/*/provenance.tsv' \) -print -quit 2> /dev/null)" ] ||
+    if [ "$published" = yes ]; then
+        need_out
+        "$root/scripts/beside-published.sh" "$profile${only:+/$only}" "$out"
+    fi
+    [ -n "$(find -L "$out" -path "$out/figures" -prune -o \( -name '*.h5' -o -path '*/runs/*/provenance.tsv' -o -path '*/published/provenance.tsv' \) -print -quit 2> /dev/null)" ] ||
         die "$out: no results there, expected those of a run ($again run --profile $profile)"
     need_drawing_tools
     need_out

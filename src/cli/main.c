@@ -27,6 +27,7 @@ static const command commands[] = {
     {"sample", orw_cli_sample, "draw samples from a saved flow model"},
     {"score", orw_cli_score, "score a data set's images, one line each"},
     {"distance", orw_cli_distance, "are samples still images? How far they are from real ones of such rewards"},
+    {"alike", orw_cli_alike, "samples against real images of the classes that they show"},
     {"reward", orw_cli_reward,
      "what a training loop will meet in a reward: range, repeatability, time, weights by tau"},
     {"watch", orw_cli_watch, "runs while they are computed: progress and curves in a terminal"},

@@ -1,9 +1,9 @@
-# readers.t - every kind of file is read with h5dump and with h5py, by the schema in docs/files.md, without this program's tools.
+# readers.t - every kind of file is read with h5dump and with h5py, by the schema in docs/results.md, without this program's tools.
 . "$ORW_ROOT/tests/tap.sh"
 "$BUILD/tests/cli/test_fixture" . || { report 1 "the fixture's files"; done_testing; }
 
 # The first columns of the schema's table: kind, path. Every path is of an example file here.
-schema=$(awk '/^<!-- schema -->$/ { on = 1 } /^<!-- \/schema -->$/ { on = 0 } on' "$ORW_ROOT/docs/files.md" | sed -n 's/^| \([a-z]*\) | `\([^`]*\)` .*/\1 \2/p')
+schema=$(awk '/^<!-- schema -->$/ { on = 1 } /^<!-- \/schema -->$/ { on = 0 } on' "$ORW_ROOT/docs/results.md" | sed -n 's/^| \([a-z]*\) | `\([^`]*\)` .*/\1 \2/p')
 [ "$(printf '%s\n' "$schema" | wc -l)" -ge 10 ]
 report $? "the schema is there"
 example() { # example KIND PATH: a file, and a path in it for the words in capitals
