@@ -23,65 +23,16 @@ static const char *const stages[] = {ORW_STAGE_BASE, "dual_encoder",    "detecto
                                      LORA_STAGES,    ORW_STAGES_OF_RUN, NULL};
 
 static orw_status run_swept(void *context, const orw_variant *variant) {
-    return run_one(context, variant);
-}
-
-/* Beside the sweep: another override or two, and the label that tells of them. */
-static orw_status run_beside(experiment *self, const char *method, double alpha, int seed, const char *label,
-                             const char *const *overrides) {
-    orw_variant variant;
-    ORW_CALL(orw_program_go_on(self->program));
-    ORW_CALL(orw_variant_make(self->program->config, label, method, alpha, seed, overrides, &variant));
-    orw_status status = run_one(self, &variant);
-    orw_variant_clear(&variant);
-    return status;
-}
-
-/* Adapters learn at a rate of their own. */
-static orw_status run_adapters(experiment *self, const char *method, double alpha, int seed) {
-    char rate[64];
-    snprintf(rate, sizeof rate, "finetune.rate=%s", orw_config_raw(self->program->config, "lora.rate"));
-    return run_beside(self, method, alpha, seed, "-lora", (const char *const[]){"run.adapters=true", rate, NULL});
-}
-
-static orw_status run_rewards(experiment *self, const char *method, double alpha, int seed) {
-    for (int r = 0; r < REWARDS; r++) {
-        char kind[64], label[32];
-        if (strcmp(orw_config_text(self->program->config, "reward"), reward_names[r]) == 0) continue;
-        snprintf(kind, sizeof kind, "reward=%s", reward_names[r]);
-        snprintf(label, sizeof label, "-%s", reward_names[r]);
-        ORW_CALL(run_beside(self, method, alpha, seed, label, (const char *const[]){kind, NULL}));
-    }
-    return ORW_OK;
-}
-
-/* One method on adapters and under the other rewards. */
-static orw_status run_variants(experiment *self, const char *method, int seed) {
-    enum { MOST = 64 };
-    const orw_config *config = self->program->config;
-    double lora[MOST], others[MOST];
-    int loras = orw_config_reals(config, "also.lora", MOST, lora);
-    int other_count = orw_config_reals(config, "also.rewards", MOST, others);
-    for (int a = 0; a < loras && a < MOST; a++) ORW_CALL(run_adapters(self, method, lora[a], seed));
-    for (int a = 0; a < other_count && a < MOST; a++) ORW_CALL(run_rewards(self, method, others[a], seed));
-    return ORW_OK;
-}
-
-static orw_status run_also(experiment *self) {
-    enum { MOST = 64 };
-    const orw_config *config = self->program->config;
-    char method[64];
-    int seeds[MOST], seed_count = orw_config_ints(config, "sweep.seeds", MOST, seeds);
-    for (int s = 0; s < seed_count && s < MOST; s++)
-        for (int m = 0; m < orw_config_words(config, "variants.methods", m, method, sizeof method); m++)
-            ORW_CALL(run_variants(self, method, seeds[s]));
-    return ORW_OK;
+    const char *reward = orw_config_text(variant->config, "reward");
+    bool known = is_main_reward(context, variant->config);
+    for (int r = 0; r < REWARDS; r++) known = known || strcmp(reward, reward_names[r]) == 0;
+    if (known) return run_one(context, variant);
+    return orw_error(ORW_ERR_INPUT, "reward: found %s in a group, expected alignment, detection, preference or others",
+                     reward);
 }
 
 static orw_status run_sweep(void *context) {
-    experiment *self = context;
-    ORW_CALL(orw_program_sweep(self->program, run_swept, self));
-    return *orw_config_text(self->program->config, "sweep.only") ? ORW_OK : run_also(self);
+    return orw_program_sweep(((experiment *)context)->program, run_swept, context);
 }
 
 /* The base model under the chosen prompts and the others. */

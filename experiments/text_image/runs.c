@@ -130,7 +130,6 @@ static orw_status finetune(experiment *self, const orw_variant *variant, const o
     const bool adapters = orw_config_bool(variant->config, "run.adapters");
     const orw_model *from = adapters ? &self->adapted : &self->base;
     const orw_rewards rewards = rewards_of(self, variant->config);
-    const bool main_reward = is_main_reward(self, variant->config);
     char path[ORW_PATH];
     witness seen_by = {0};
     orw_model policy = {0};
@@ -146,7 +145,7 @@ static orw_status finetune(experiment *self, const orw_variant *variant, const o
                                       .method = method,
                                       .seed = (uint64_t)orw_config_int(variant->config, "run.seed"),
                                       .conditions = {self->chosen.count, ORW_CAPTION_TOKENS, self->chosen.tokens},
-                                      .reference_row = main_reward ? self->base_row : NULL};
+                                      .reference_row = orw_variant_starts_alike(variant) ? self->base_row : NULL};
     if (status == ORW_OK) status = orw_finetune(&setup);
     if (status == ORW_OK) status = orw_place_path(place, "policy.h5", path, sizeof path);
     if (status == ORW_OK) status = orw_model_load(path, &policy.network, &policy.values, policy.digest);

@@ -35,17 +35,16 @@ typedef struct orw_program {
 
 /* run.method, run.alpha, run.seed: which run of the sweep it is. Set by what makes runs; a user's are refused. */
 extern const orw_option orw_run_options[];
-/* sweep.METHOD of every method, sweep.seeds, sweep.over: which runs there are. */
+/* sweep.*, the older form of groups. A driver that declares them takes sections [run.GROUP], too. */
 extern const orw_option orw_sweep_options[];
 /* In a driver's list: the keys of all methods, of a run and of the sweep. */
 #define ORW_SWEEP_TABLES orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_run_options, orw_sweep_options
 
 typedef orw_status (*orw_program_body)(orw_program *program);
 /* NAME CONFIG [--set key=value]... [--out DIR] [--stage S] [--resume] [--allow-change] [--extend] [--strict] [--shared]
- * |
- * --complete | --runs | --identities | --help | --markdown | --print-config. Returns the exit status. `options` is a
- * NULL-terminated list of tables, `stages` one of what its places depend on (orw_option_decides); every key must decide
- * one of them or say that it is incidental. Collective. */
+ * [--run WHICH] | --list | --complete | --runs | --identities | --help | --markdown | --print-config. Returns the exit
+ * status. `options` is a NULL-terminated list of tables, `stages` one of what its places depend on
+ * (orw_option_decides); every key must decide one of them or say that it is incidental. Collective. */
 int orw_program_main(int argc, char **argv, const char *name, const char *title, const orw_option *const *options,
                      const char *const *stages, orw_program_body body);
 /* Is stage base, rewards or finetune asked for? A later stage needs the earlier ones, which are read back if they are
@@ -87,6 +86,8 @@ orw_status orw_variant_make(const orw_config *from, const char *label, const cha
                             const char *const *more, orw_variant *variant);
 /* No run at all: the pre-trained model, looked at like the others; name and setting "base". */
 orw_status orw_variant_base(const orw_config *from, orw_variant *variant);
+/* Is the base model's evaluation the run's first one? Not where it has a solver or a reward of its own. */
+bool orw_variant_starts_alike(const orw_variant *variant);
 void orw_variant_clear(orw_variant *variant);
 /* The program's provenance and, as run.*, the variant's: run.name, run.setting, run.tau, what it overrides by its own
  * name (run.seed, run.weight.tau). Caller destroys. Who starts a run adds run.from, the lines of its
@@ -114,8 +115,7 @@ orw_status orw_run_base(orw_run_frame *frame);
 orw_status orw_run_sweep(void *frame);
 /* ORW_STOPPED where a signal asked for it: to be called between one result and the next. Collective. */
 orw_status orw_program_go_on(const orw_program *program);
-/* body(context, variant) for every combination of sweep.over, every method, its alphas sweep.METHOD, and sweep.seeds.
- */
+/* body(context, variant) for every run of every group, or for those that --run names. */
 typedef orw_status (*orw_variant_body)(void *context, const orw_variant *variant);
 orw_status orw_program_sweep(orw_program *program, orw_variant_body body, void *context);
 

@@ -13,6 +13,10 @@ setting *orw_config_find(const orw_config *config, const char *key) {
     return NULL;
 }
 
+const orw_option *orw_config_option_at(const orw_config *config, int i) {
+    return i < config->count ? config->settings[i].option : NULL;
+}
+
 const orw_option *orw_config_option(const orw_config *config, const char *key) {
     const setting *found = orw_config_find(config, key);
     return found ? found->option : NULL;
@@ -93,13 +97,14 @@ orw_status orw_config_derive(const orw_config *from, const char *const *override
 void orw_config_destroy(orw_config **config) {
     if (!config || !*config) return;
     for (int i = 0; i < (*config)->count; i++) free((*config)->settings[i].text);
+    for (int i = 0; i < (*config)->line_count; i++) free((*config)->lines[i]);
+    free((*config)->lines);
     free((*config)->settings);
     free(*config);
     *config = NULL;
 }
 
-/* The declared key nearest to one that is not. */
-static const char *nearest_key(const orw_config *config, const char *key) {
+const char *orw_config_nearest(const orw_config *config, const char *key) {
     const char *nearest = "(no key is declared)", *dot = strrchr(key, '.');
     const char *name = dot ? dot + 1 : key;
     int least = 1 << 30;
@@ -124,7 +129,7 @@ orw_status orw_config_assign(orw_config *config, const char *origin, const char 
     if (taken) return ORW_OK;
     if (!target) {
         return orw_error(ORW_ERR_INPUT, "%s: unknown key '%s', the nearest one is '%s'", origin, key,
-                         nearest_key(config, key));
+                         orw_config_nearest(config, key));
     }
     char *text;
     ORW_CALL(orw_config_parse(target->option, origin, value, &text));

@@ -2,7 +2,7 @@
 #ifndef ORW_BASE_CONFIG_H
 #define ORW_BASE_CONFIG_H
 
-#include "orw/base.h"
+#include "orw/config_lines.h"
 
 enum { ORW_CONFIG_LINE = 4096 }; /* bytes of the longest line of a file, without comment and blanks around it */
 
@@ -18,6 +18,8 @@ struct orw_config {
     int count;
     orw_config_alias alias; /* NULL: none */
     const void *alias_context;
+    orw_config_line **lines;
+    int line_count;
 };
 
 /* Checks `value` against the option and makes its canonical text (caller frees): equal values have equal texts.
@@ -26,8 +28,6 @@ orw_status orw_config_parse(const orw_option *option, const char *origin, const 
 /* What the option accepts: "a real in [0, 1]". */
 void orw_config_expectation(const orw_option *option, char *text, size_t capacity);
 setting *orw_config_find(const orw_config *config, const char *key); /* NULL: not declared */
-/* Parses and stores; the origin goes into error messages. */
-orw_status orw_config_assign(orw_config *config, const char *origin, const char *key, const char *value);
 
 /* Where the comment of a line begins, or else the line's end. */
 char *orw_config_comment(char *line);

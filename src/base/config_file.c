@@ -47,6 +47,17 @@ static size_t name_length(const char *text) {
     return *text == '[' ? strlen(text) : strcspn(text, "=:");
 }
 
+/* inih tells of a section only with its keys; one that the user names, [run.NAME], counts even without any. */
+static orw_status tell_section(const ini_state *state, const char *text) {
+    orw_config *config = state->config;
+    char key[256], origin[512];
+    bool taken = false;
+    if (*text != '[' || !strchr(text, '.') || !config->alias) return ORW_OK;
+    snprintf(key, sizeof key, "%.*s.", (int)strlen(text) - 2, text + 1);
+    snprintf(origin, sizeof origin, "%s:%d", state->path, state->number);
+    return config->alias(config->alias_context, config, origin, key, "", &taken);
+}
+
 /* Hands inih the name in `text`, a line without its comment. */
 static orw_status pass_name(ini_state *state, const char *text, char *buffer, int capacity) {
     size_t length = 0;
@@ -60,7 +71,7 @@ static orw_status pass_name(ini_state *state, const char *text, char *buffer, in
         return refuse(state, "\"%.40s...\": expected a name or [section] of at most %d bytes", text, capacity - 3);
     snprintf(buffer, (size_t)capacity, "%.*s", (int)name, text);
     strcat(orw_text_trim(buffer), text[name] ? "=\n" : "\n");
-    return ORW_OK;
+    return tell_section(state, text);
 }
 
 /* inih's way to ask for a line, after fgets. NULL ends the parsing. */

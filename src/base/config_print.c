@@ -87,6 +87,14 @@ void orw_config_print_markdown(const orw_config *config, FILE *out) {
 
 void orw_config_print_ini(const orw_config *config, FILE *out) {
     for_each(config, print_ini, out);
+    for (int i = 0; i < config->line_count; i++) {
+        const orw_config_line *head = config->lines[i];
+        if (*head->name) continue;
+        fprintf(out, "[%s]\n", head->section);
+        for (int j = i + 1; j < config->line_count; j++)
+            if (strcmp(config->lines[j]->section, head->section) == 0)
+                fprintf(out, "%s = %s\n", config->lines[j]->name, config->lines[j]->value);
+    }
 }
 
 char *orw_config_to_text(const orw_config *config) {

@@ -16,8 +16,9 @@ const orw_option orw_adrpo_options[] = {{"adrpo.clip", ORW_REAL, "", "3", 1e-9, 
 static orw_status open(orw_method *self, const orw_config *config) {
     (void)config;
     if (self->alpha == 0)
-        return orw_error(ORW_ERR_INPUT, "sweep.adrpo: found 0, expected an alpha above it: without it adrpo's loss has "
-                                        "no minimum");
+        return orw_error(ORW_ERR_INPUT,
+                         "adrpo: alpha: found 0, expected an alpha above it: without it adrpo's loss has "
+                         "no minimum");
     return orw_need_centred(self);
 }
 

@@ -1,19 +1,30 @@
 /* run.c - what one run is: a name and what it overrides of the program's configuration; what its files say of it. */
 #include <string.h>
 
-#include "program_share.h"
+#include "frame.h"
 
 #define METHOD_CHOICE(name) "|" #name
 const orw_option orw_run_options[] = {
     {"run.method", ORW_CHOICE, "", "none", 0, 0, "none" ORW_METHODS(METHOD_CHOICE),
-     "of one run, as its run file has it; which runs there are is told by sweep.*", ORW_STAGE_FINETUNE},
-    {"run.alpha", ORW_REAL, "", "0", 0, 1e9, NULL, "likewise: alpha |v - v_ref|^2", ORW_STAGE_FINETUNE},
-    {"run.seed", ORW_INT, "", "0", 0, 2147483647, NULL, "likewise: of all its random numbers but the evaluation's",
+     "the method of a run; set by `method` in its group, [run.NAME]", ORW_STAGE_FINETUNE},
+    {"run.alpha", ORW_REAL, "", "0", 0, 1e9, NULL, "its weight of |v - v_ref|^2; set by `alpha` in its group",
      ORW_STAGE_FINETUNE},
+    {"run.seed", ORW_INT, "", "0", 0, 2147483647, NULL,
+     "its seed, which evaluation does not use; set by `seed` in its group", ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
-bool orw_is_of_run(const orw_option *option) {
-    return strncmp(option->key, "run.", 4) == 0;
+bool orw_is_method(const char *name) {
+    for (int m = 0; orw_method_name(m); m++)
+        if (strcmp(name, orw_method_name(m)) == 0) return true;
+    return false;
+}
+
+bool orw_is_axis(const orw_option *option) {
+    /* Groups of samples are compared within a shard: a run may need another cut than the models it is made from. */
+    if (strcmp(option->key, "parallel.shards") == 0) return true;
+    /* Adapters are laid around the base model once, for all runs. */
+    if (begins_with(option->key, "lora.") || begins_with(option->key, "run.")) return false;
+    return option->stage && orw_option_decides(option, ORW_STAGE_FINETUNE);
 }
 
 static orw_status set_override(const char *assignment, orw_variant *variant) {
@@ -70,6 +81,15 @@ orw_status orw_variant_base(const orw_config *from, orw_variant *variant) {
     return ORW_OK;
 }
 
+bool orw_variant_starts_alike(const orw_variant *variant) {
+    for (int i = 0; i < orw_dictionary_size(variant->override); i++) {
+        const char *key, *value;
+        orw_dictionary_at(variant->override, i, &key, &value);
+        if (begins_with(key, "solver.") || strcmp(key, "reward") == 0) return false;
+    }
+    return true;
+}
+
 void orw_variant_clear(orw_variant *variant) {
     orw_dictionary_destroy(&variant->override);
     orw_config_destroy(&variant->config);
@@ -101,90 +121,4 @@ orw_status orw_program_about_run(const orw_program *program, const orw_variant *
 
 orw_status orw_method_of_run(const orw_config *config, orw_method *method) {
     return orw_method_make(orw_config_text(config, "run.method"), orw_config_real(config, "run.alpha"), config, method);
-}
-
-static orw_status set(orw_config *config, const char *key, const char *value) {
-    char assignment[160];
-    snprintf(assignment, sizeof assignment, "%s=%s", key, value);
-    return orw_config_has(config, key) ? orw_config_set(config, assignment) : ORW_OK;
-}
-
-orw_status orw_program_take_run(orw_config *config, const orw_option *const *options) {
-    char method[64], list[80], alpha[64], seed[32];
-    if (!orw_config_has(config, "run.method") || strcmp(orw_config_text(config, "run.method"), "none") == 0)
-        return ORW_OK;
-    snprintf(method, sizeof method, "%s", orw_config_text(config, "run.method"));
-    snprintf(alpha, sizeof alpha, "%s", orw_config_raw(config, "run.alpha"));
-    snprintf(seed, sizeof seed, "%s", orw_config_raw(config, "run.seed"));
-    for (int m = 0; orw_method_name(m); m++) {
-        snprintf(list, sizeof list, "sweep.%s", orw_method_name(m));
-        ORW_CALL(set(config, list, strcmp(method, orw_method_name(m)) == 0 ? alpha : ""));
-    }
-    for (; *options; options++)
-        for (const orw_option *option = *options; option->key; option++)
-            if (strncmp(option->key, "also.", 5) == 0) ORW_CALL(set(config, option->key, ""));
-    ORW_CALL(set(config, "sweep.seeds", seed));
-    ORW_CALL(set(config, "sweep.over", ""));
-    ORW_CALL(set(config, "sweep.beside", ""));
-    ORW_CALL(set(config, "sweep.only", ""));
-    for (const orw_option *option = orw_run_options; option->key; option++)
-        ORW_CALL(set(config, option->key, option->preset));
-    return ORW_OK;
-}
-
-static orw_status refuse_own(const orw_config *config, const orw_option *const *options) {
-    for (; *options; options++)
-        for (const orw_option *option = *options; option->key; option++)
-            if (orw_is_of_run(option) && strcmp(orw_config_raw(config, option->key), option->preset) != 0)
-                return orw_error(
-                    ORW_ERR_INPUT,
-                    "%s: found %s, which is for the sweep to say; expected nothing, and sweep.* to hold it",
-                    option->key, orw_config_raw(config, option->key));
-    return ORW_OK;
-}
-
-typedef struct question {
-    const char *key; /* sweep.METHOD */
-    bool yes;
-} question;
-
-static orw_status lists(void *context, const orw_config *sweep) {
-    question *asked = context;
-    asked->yes = asked->yes || *orw_config_raw(sweep, asked->key);
-    return ORW_OK;
-}
-
-/* Is there, or could there be by what --set says, a run of the method? */
-static bool is_asked_for(const orw_config *config, const char *method) {
-    char key[64], word[64];
-    question asked = {.key = key};
-    snprintf(key, sizeof key, "sweep.%s", method);
-    if (!orw_config_has(config, key) || orw_config_is_set(config, key)) return true;
-    /* One run of many, by the options of --runs: the method may be another one's, in a list that they empty. */
-    if (orw_config_is_set(config, "sweep.beside") || orw_config_is_set(config, "sweep.only")) return true;
-    if (orw_program_each_sweep(config, lists, &asked) == ORW_OK && asked.yes) return true;
-    if (!orw_config_has(config, "variants.methods")) return false;
-    const int count = orw_config_words(config, "variants.methods", 0, word, sizeof word);
-    for (int i = 0; i < count; i++) {
-        orw_config_words(config, "variants.methods", i, word, sizeof word);
-        if (strcmp(word, method) == 0) return true;
-    }
-    return false;
-}
-
-/* A key of a method that no run is of, and that is not just a profile's: it was set for nothing. */
-static orw_status refuse_unused(const orw_config *config) {
-    static const orw_option *const own[] = {ORW_METHODS(ORW_METHOD_TABLE)};
-    for (int m = 0; orw_method_name(m); m++)
-        for (const orw_option *option = own[m]; option->key; option++)
-            if (orw_config_is_set(config, option->key) && !is_asked_for(config, orw_method_name(m)))
-                return orw_error(ORW_ERR_INPUT,
-                                 "%s: found %s, but no run is of %s; expected sweep.%s to list its alphas", option->key,
-                                 orw_config_raw(config, option->key), orw_method_name(m), orw_method_name(m));
-    return ORW_OK;
-}
-
-orw_status orw_program_check_own(const orw_config *config, const orw_option *const *options) {
-    ORW_CALL(refuse_own(config, options));
-    return refuse_unused(config);
 }

@@ -1,7 +1,7 @@
 /* runs.c - the runs of a sweep made, each in its place, and the evaluation of the reference that they start from. */
 #include <stdlib.h>
 
-#include "program_share.h"
+#include "frame.h"
 
 /* `row`: the reference's evaluation, where it is this that is made; NULL: a run. */
 static orw_status run_at(const orw_run_frame *frame, const orw_variant *variant, const char *sub, const char *stages,
@@ -16,7 +16,7 @@ static orw_status run_at(const orw_run_frame *frame, const orw_variant *variant,
     setup.place = &place;
     setup.method = method;
     setup.seed = (uint64_t)orw_config_int(variant->config, "run.seed");
-    setup.reference_row = frame->base_row;
+    setup.reference_row = orw_variant_starts_alike(variant) ? frame->base_row : NULL;
     if (status == ORW_OK) status = row ? orw_evaluate_reference(&setup, row) : orw_finetune(&setup);
     orw_place_clear(&place);
     orw_dictionary_destroy(&about);

@@ -1,8 +1,5 @@
-/* stage.c - how far a program is to go, whether it may go on, and into how many parts a batch is cut: what the others
- * of this room ask. */
-#include <string.h>
-
-#include "program_share.h"
+/* stage.c - how far a program is to go, whether it may go on, and what a later stage would refuse. */
+#include "frame.h"
 
 static const char *const stage_order[] = {"base", "rewards", "finetune"};
 enum { STAGES = 3 };
@@ -37,16 +34,23 @@ static bool ends_with(const char *text, const char *end) {
     return length >= tail && strcmp(text + length - tail, end) == 0;
 }
 
-orw_status orw_program_check_batches(const orw_config *config, const orw_option *const *options, const char *stages) {
+orw_status orw_program_check_batches(const orw_config *config, const char *stages) {
     const int shards = orw_config_int(config, "parallel.shards");
-    for (const orw_option *const *list = options; *list; list++)
-        for (const orw_option *option = *list; option->key; option++) {
-            const char *key = option->key;
-            bool batch = option->type == ORW_INT && (ends_with(key, ".batch") || strcmp(key, "evaluate.count") == 0);
-            if (stages && !orw_option_decides(option, stages)) continue;
-            if (batch && orw_config_int(config, key) % shards != 0)
-                return orw_error(ORW_ERR_INPUT, "%s: found %d, expected a multiple of parallel.shards, %d", key,
-                                 orw_config_int(config, key), shards);
-        }
+    const orw_option *option;
+    for (int i = 0; (option = orw_config_option_at(config, i)); i++) {
+        const char *key = option->key;
+        bool batch = option->type == ORW_INT && (ends_with(key, ".batch") || strcmp(key, "evaluate.count") == 0);
+        if (batch && (!stages || orw_option_decides(option, stages)) && orw_config_int(config, key) % shards != 0)
+            return orw_error(ORW_ERR_INPUT, "%s: found %d, expected a multiple of parallel.shards, %d", key,
+                             orw_config_int(config, key), shards);
+    }
     return ORW_OK;
+}
+
+orw_status orw_program_check_rewards(orw_program *program, const orw_reward_host *host) {
+    const bool mine = orw_program_stage(program, "rewards") && orw_comm_rank(program->comm) == 0;
+    const orw_status status = mine ? orw_rewards_check(host, !program->only_looks) : ORW_OK;
+    ORW_CALL(orw_comm_agree(program->comm, status));
+    if (orw_program_stage(program, "rewards") && !program->only_looks) ORW_CALL(orw_rewards_share(program->comm, host));
+    return orw_dictionary_set(program->about, "run.reward", "%s", orw_config_text(program->config, "reward"));
 }

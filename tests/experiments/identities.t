@@ -24,8 +24,6 @@ another() {
         print "--set\n$key=", $new // die("$key: no other value of \"$type\""), "\n";'
 }
 
-# In an identity only with another value than the preset, which older results were made with (ORW_STAGE_LATER).
-younger='	\(model[.]precision\|class_encoder[.]denials\|weight[.]control_limit\) = '
 # What may be incidental, and what a run may know only through its parents' digests: nothing joins them by oversight.
 allowed=' checkpoint.updates checkpoint.rounds checkpoint.keep data.directory theory.tests theory.seeds variants.methods
     reward.timeout sd3.recompute pretrain.start '
@@ -44,8 +42,9 @@ for main in "$ORW_ROOT"/experiments/*/main.c; do
     # The values of our tables have no blanks.
     # shellcheck disable=SC2046
     "$program" "$config" $(cat words) --identities | sort > after
-    grep "$younger" after > told # at their presets they are not
-    is "$(grep -c -v "$younger" after)" "$(wc -l < before)" "$name: all keys can have another value"
+    # Younger keys (ORW_STAGE_LATER) are in an identity only with another value than their preset.
+    awk 'FNR == NR { known[$2]; next } !($2 in known)' before after > told
+    is "$(($(wc -l < after) - $(wc -l < told)))" "$(wc -l < before)" "$name: all keys can have another value"
     is "$(cat before told | cut -f 2- | sed 's/ =.*//' | sort -u)" "$(sed -n 's/=.*//p' words | sort)" \
         "$name: every key decides some result or says that it decides none"
     is "$(comm -12 before after)" "" "$name: and is seen in the identity of all results that it decides"
@@ -90,7 +89,7 @@ is "$status" 0 "the same with policies.every = 1"
 exists $result/policies/round-000001.h5 "is made again and keeps the policies"
 is "$(moved)" "$result.replaced-1" "beside the other one, and nothing else is made again"
 once --set policies.every=1 --set raft.keep=0.5
-is "$status $err" "2 orw: error: raft.keep: found 0.5, but no run is of raft; expected sweep.raft to list its alphas" "a key that no run reads is refused"
+is "$status $err" "2 orw: error: raft.keep: found 0.5, but no run is of raft; expected a group with method = raft" "a key that no run reads is refused"
 once --set policies.every=1 --set raft.keep=0.5 --set sweep.raft=
 is "$status $(moved)" "0 $result.replaced-1" "a key that another method reads does not count"
 before=$(find out -name '*.h5' -exec sha256sum {} + | sort)

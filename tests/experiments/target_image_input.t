@@ -44,10 +44,10 @@ fi
 # What a method needs and does not get: one line that says what to set, before any work.
 fails "expected a multiple of 5.*dgpo.group" "a shard that holds no group of five" "$program" "$config" --set sweep.dgpo=0 --set dgpo.group=5 --out needs
 fails "expected a multiple of 64.*dpo.group" "pairs from more samples than there are" "$program" "$config" --set sweep.dpo=0 --set dpo.group=64 --out needs
-fails "sweep.adrpo: found 0" "adrpo without its alpha" "$program" "$config" --set sweep.adrpo=0 --out needs
+fails "adrpo: alpha: found 0" "adrpo without its alpha" "$program" "$config" --set sweep.adrpo=0 --out needs
 fails "found 1, expected at least 2 samples for advantages" "a single sample to compare" "$program" "$config" --set sweep.sft=1 --set finetune.batch=1 \
     --set parallel.shards=1 --set advantage.of=batch --out needs
-fails "sweep.over: found 'nft.beta=3' for runs of awm" "a key that would only name the run" "$program" "$config" --set sweep.only="awm=1 nft=0 nft.beta=3" --out needs
+fails "sweep.only: .*found 'nft.beta=3' for runs of awm" "a key that would only name the run" "$program" "$config" --set sweep.only="awm=1 nft=0 nft.beta=3" --out needs
 fails "sampler.kind" "steps that nothing leaves to chance" "$program" "$config" --set sweep.flow_grpo=0 --out needs
 [ ! -e needs/target_image/base ]
 report $? "nothing was begun"

@@ -139,7 +139,7 @@ fails "tilts.methods: found 'owr'" "a method that is none" "$program" "$config" 
 fails "tilts.methods: found 'orw:x'" "an alpha that is none" "$program" "$config" --set theory.tests=T7 --set tilts.methods=orw:x
 fails "tilts.methods: 'dpo'.*found 8 / 4 = 2, expected a multiple of 4" "a batch that a method cannot go by" "$program" "$config" \
     --set theory.tests=T7 --set tilts.methods=dpo --set theory.batch=8 --set parallel.shards=4
-fails "sweep.adrpo: found 0" "settings that a method cannot go by" "$program" "$config" --set theory.tests=T7 --set tilts.methods=adrpo
+fails "adrpo: alpha: found 0" "settings that a method cannot go by" "$program" "$config" --set theory.tests=T7 --set tilts.methods=adrpo
 fails "tilt.beta: found 1, times weight.tau = 3 that is 3" "a tilt that would swing, at the runs' own tau" "$program" "$config" --set theory.tests=T7 \
     --set tilts.methods=tilt --set tilts.tau=3
 # A method that leads beyond all numbers is a row of T7 and the others' rows follow, on any number of ranks.

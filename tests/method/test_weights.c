@@ -157,7 +157,7 @@ static void test_refusals(orw_config *config) {
     orw_plan plan = {.batch = 8, .shards = 2, .per_shard = 4, .first = 0, .last = 2};
     orw_method method;
     ok(orw_method_make("adrpo", 0, config, &method) == ORW_ERR_INPUT &&
-           strstr(orw_error_text(), "sweep.adrpo: found 0"),
+           strstr(orw_error_text(), "adrpo: alpha: found 0"),
        "adrpo without alpha is refused: %s", orw_error_text());
     ok(orw_method_make("sft", 0, config, &method) == ORW_OK && orw_method_fits(&method, &plan, 4) == ORW_OK &&
            orw_method_fits(&method, &plan, 5) == ORW_ERR_INPUT && strstr(orw_error_text(), "finetune.batch"),

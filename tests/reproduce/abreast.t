@@ -93,7 +93,7 @@ is "$status:$out$err" '2:reproduce.sh: target_image: --set: finetune.rate = "fas
 [ ! -e refused/target_image ]
 report $? "before anything is done"
 run reproduce --np 2 --out "$here/refused" --set awm.clip=0.3
-is "$status:$out$err" '2:reproduce.sh: target_image: awm.clip: found 0.3, but no run is of awm; expected sweep.awm to list its alphas (--only NAME runs one experiment)' \
+is "$status:$out$err" '2:reproduce.sh: target_image: awm.clip: found 0.3, but no run is of awm; expected a group with method = awm (--only NAME runs one experiment)' \
     "so is a key that no run would use"
 run reproduce --np 5 --out "$here/five" --quiet
 is "$status:$err" "0:" "--quiet: no progress, on five ranks"

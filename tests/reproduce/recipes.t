@@ -3,7 +3,7 @@
 needs gnuplot
 ln -s "$BUILD" build
 # The runs that the profile quick leaves behind, by their names, each much shorter.
-sweep=$(sed -n '/^\[sweep\]/,$s/^\([a-z_]*\) = \(.*\)/sweep.\1=\2/p' "$ORW_ROOT/experiments/target_image/quick.conf" | tr -d ' ')
+sweep=$(awk -F ' = ' '/^\[/ { gsub(/[][]/, ""); section = $0 } section ~ /^run/ && /^[a-z].* = / { gsub(/ /, "", $2); print section "." $1 "=" $2 }' "$ORW_ROOT/experiments/target_image/quick.conf")
 every=$(sed -n '/^\[samples\]/,$s/^every = //p' "$ORW_ROOT/experiments/target_image/quick.conf")
 # shellcheck disable=SC2046
 build/bin/target_image "$("$ORW_ROOT/tests/smoke" smoke)" --out results/quick --set pretrain.updates=4 --set classifier_a.updates=4 \

@@ -114,7 +114,7 @@ refuse "decoder.h5: lora_[a-z]*: no key of a vae_decoder" "a decoder for a model
 refuse "sd3.prompts: decoder.h5: a vae_decoder found, expected a prompt_table" "a decoder for prompts" sd3.prompts=decoder.h5
 refuse "sd3.decoder: sd3.h5: a mmdit of 4 channels, expected a vae_decoder of 4" "a transformer for a decoder" sd3.decoder=sd3.h5
 refuse "sd3.storage = .f16.: expected one of f32|bf16" "another type" sd3.storage=f16
-refuse "sweep.over: found 'lora.rank=1', expected a key of fine-tuning alone" "several ranks: adapters are made once for all runs" sweep.over=lora.rank=1,2
+refuse "sweep.over: found lora.rank, expected a key of fine-tuning" "several ranks: adapters are made once for all runs" sweep.over=lora.rank=1,2
 refuse "lora_rank: 17 found, expected 1 .. 16" "a rank above the width" lora.rank=17
 (ulimit -v 3000000 && "$orw" bench --filter sd3-256/forward > memory.out 2> memory.err)
 is $? 2 "too little memory ends with status 2"

@@ -1,43 +1,37 @@
-/* program_place.c - the places of a driver's results: what each depends on, whose code made what is kept, and a look
+/* results.c - the places of a driver's results: what each depends on, whose code made what is kept, and a look
  * ahead at the runs that are asked for. */
 #include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "program_share.h"
+#include "frame.h"
 
 /* ---------------------------------------------------------------- stages ---------------------------------------- */
 
-orw_status orw_program_check_stages(const orw_program *program, const orw_option *const *options) {
-    for (; *options; options++)
-        for (const orw_option *option = *options; option->key; option++) {
-            bool counts = orw_option_decides(option, ORW_INCIDENTAL);
-            for (const char *const *stages = program->stages; *stages; stages++)
-                counts = counts || orw_option_decides(option, *stages);
-            if (!counts)
-                return orw_error(ORW_ERR_INTERNAL, "key '%s' decides stage '%s', which %s does not have", option->key,
-                                 option->stage, program->name);
-        }
+orw_status orw_program_check_stages(const orw_program *program) {
+    const orw_option *option;
+    for (int i = 0; (option = orw_config_option_at(program->config, i)); i++) {
+        bool counts = orw_option_decides(option, ORW_INCIDENTAL);
+        for (const char *const *stages = program->stages; *stages; stages++)
+            counts = counts || orw_option_decides(option, *stages);
+        if (!counts)
+            return orw_error(ORW_ERR_INTERNAL, "key '%s' decides stage '%s', which %s does not have", option->key,
+                             option->stage, program->name);
+    }
     return ORW_OK;
 }
 
-static orw_status print_identity(const orw_config *config, const char *stages, FILE *out) {
-    char *text = orw_config_identity(config, stages);
-    if (!text) return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
-    for (const char *line = text; *line; line += strcspn(line, "\n") + 1)
-        fprintf(out, "%s\t%.*s\n", stages, (int)strcspn(line, "\n"), line);
-    free(text);
-    return ORW_OK;
-}
-
-orw_status orw_program_print_identities(const orw_program *program, const orw_option *const *options, FILE *out) {
-    for (const char *const *stages = program->stages; *stages; stages++)
-        ORW_CALL(print_identity(program->config, *stages, out));
-    for (; *options; options++)
-        for (const orw_option *option = *options; option->key; option++)
-            if (option->stage && strcmp(option->stage, ORW_INCIDENTAL) == 0)
-                fprintf(out, "%s\t%s = %s\n", ORW_INCIDENTAL, option->key,
-                        orw_config_raw(program->config, option->key));
+orw_status orw_program_print_identities(const orw_program *program) {
+    const orw_option *option;
+    for (const char *const *stages = program->stages; *stages; stages++) {
+        char *text = orw_config_identity(program->config, *stages);
+        if (!text) return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
+        for (char *rest = text; *rest;) printf("%s\t%s\n", *stages, strsep(&rest, "\n"));
+        free(text);
+    }
+    for (int i = 0; (option = orw_config_option_at(program->config, i)); i++)
+        if (!orw_option_decides(option, NULL))
+            printf("%s\t%s = %s\n", ORW_INCIDENTAL, option->key, orw_config_raw(program->config, option->key));
     return ORW_OK;
 }
 
@@ -49,11 +43,10 @@ static orw_status note_other_code(void *context, const orw_place *place, const c
     const char *ours = orw_dictionary_get(program->about, "sources"), *sub = place->directory + strlen(program->output);
     char key[ORW_PATH];
     if (program->strict)
-        return orw_error(
-            ORW_ERR_INPUT,
-            "%s was made by other code (sources %s, this program's are %s), which --strict refuses; remove "
-            "it, or take another --out",
-            place->directory, sources, ours);
+        return orw_error(ORW_ERR_INPUT,
+                         "%s was made by other code (sources %s, this program's are %s), which --strict refuses; move "
+                         "it out of the results, or take another --out",
+                         place->directory, sources, ours);
     if (!program->only_looks && program->by_other_code++ == 0)
         orw_warn("%s was made by other code (sources %s, this program's are %s) and is kept; --strict refuses such "
                  "results, another --out makes them again",
@@ -122,26 +115,26 @@ orw_status orw_program_foresee(orw_program *program, const char *sub, const char
     return status;
 }
 
+bool orw_run_has(const orw_program *program, const char *run, const char *file) {
+    char path[2 * ORW_PATH];
+    snprintf(path, sizeof path, "%s/runs/%s/%s", program->output, run, file);
+    return orw_file_exists(path);
+}
+
+bool orw_run_is_interrupted(const orw_program *program, const char *run) {
+    return !orw_run_has(program, run, "policy.h5") &&
+           (orw_run_has(program, run, ORW_CHECKPOINT) || orw_run_has(program, run, ORW_CHECKPOINT_PREVIOUS));
+}
+
 orw_status orw_program_seek_interrupted(orw_program *program) {
-    char runs[ORW_PATH];
+    char runs[ORW_PATH + 8];
     if (program->only_looks || orw_comm_rank(program->comm) != 0) return ORW_OK;
-    if ((size_t)snprintf(runs, sizeof runs, "%s/runs", program->output) >= sizeof runs)
-        return orw_error(ORW_ERR_INPUT, "%s: the path is too long", program->output);
+    snprintf(runs, sizeof runs, "%s/runs", program->output);
     DIR *all = opendir(runs); /* there may be none yet */
     for (const struct dirent *entry; all && !program->interrupted && (entry = readdir(all));) {
-        char *run = NULL, checkpoint[ORW_PATH], previous[ORW_PATH], policy[ORW_PATH];
-        if (strchr(entry->d_name, '.') == entry->d_name || strstr(entry->d_name, ".replaced-") ||
-            asprintf(&run, "%s/%s", runs, entry->d_name) < 0)
-            continue;
-        const orw_place place = {.directory = run};
-        if (orw_place_path(&place, ORW_CHECKPOINT, checkpoint, sizeof checkpoint) == ORW_OK &&
-            orw_place_path(&place, ORW_CHECKPOINT_PREVIOUS, previous, sizeof previous) == ORW_OK &&
-            orw_place_path(&place, "policy.h5", policy, sizeof policy) == ORW_OK && !orw_file_exists(policy) &&
-            (orw_file_exists(checkpoint) || orw_file_exists(previous))) {
-            program->interrupted = run;
-            run = NULL;
-        }
-        free(run);
+        const char *name = entry->d_name;
+        if (*name == '.' || strstr(name, ".replaced-") || !orw_run_is_interrupted(program, name)) continue;
+        if (asprintf(&program->interrupted, "%s/%s", runs, name) < 0) program->interrupted = NULL;
     }
     if (all) closedir(all);
     return ORW_OK;

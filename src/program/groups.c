@@ -1,0 +1,228 @@
+/* groups.c - which runs exist. A section [run.NAME] is a group: its runs are the product of its lists. */
+#include <stdarg.h>
+#include <stdlib.h>
+
+#include "frame.h"
+#include "orw/textfile.h"
+
+enum { MOST_RUNS = 4096, MOST_KEYS = 12, LONGEST_GROUP = 40, LONGEST_LABEL = 120, VALUE = 64, KEY = 64 };
+#define NAME_SIGNS "abcdefghijklmnopqrstuvwxyz0123456789_-"
+
+orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
+                            const char *value, bool *taken) {
+    (void)unused;
+    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
+    if (!begins_with(key, "run.")) return orw_sweep_axis(config, origin, key, value, taken);
+    const char *group = key + strlen("run."), *dot = strchr(group, '.');
+    char section[KEY] = "run";
+    *taken = dot || strcmp(group, "only") == 0 || strcmp(group, "seeds") == 0;
+    if (!*taken) return ORW_OK;
+    if (strcmp(group, "seeds") == 0) return orw_config_assign(config, origin, "sweep.seeds", value);
+    if (dot) {
+        const bool dotted_head = dot[1] && key[strlen(key) - 1] == '.';
+        if (dot == group || dot - group > LONGEST_GROUP || group + strspn(group, NAME_SIGNS) != dot || dotted_head)
+            return orw_error(
+                ORW_ERR_INPUT,
+                "%s: found the group '%.*s', expected a name of at most %d lower-case letters, digits, _ and -", origin,
+                (int)((dotted_head ? strrchr(key, '.') : dot) - group), group, LONGEST_GROUP);
+        snprintf(section, sizeof section, "%.*s", (int)(dot - key), key);
+    }
+    const orw_config_line line = {section, dot ? dot + 1 : group, value, origin, strcmp(origin, "--set") != 0};
+    const orw_config_line *known = orw_config_line_find(config, section, line.name);
+    if (known && line.in_file)
+        return orw_error(ORW_ERR_INPUT, "%s: %s is given a second time, first at %s", origin,
+                         *line.name ? key : section, known->origin);
+    return orw_config_keep(config, line);
+}
+
+/* ---------------------------------------------------------------- a group's lists ------------------------------- */
+
+typedef struct list {
+    orw_config_line line;
+    char key[KEY]; /* as it is declared */
+    int count;
+    char value[VALUE]; /* that of the run at hand */
+} list;
+
+typedef struct group {
+    const orw_config_line *head;
+    int count, runs;
+    list lists[MOST_KEYS + 3]; /* the method, other keys, seed, alpha: the last one changes fastest */
+} group;
+
+/* Makes item i the value at hand. */
+static orw_status take_item(list *of, int i) {
+    const char *item = of->line.value;
+    char text[VALUE];
+    while (i-- > 0) item = strchr(item, ',') + 1;
+    item += strspn(item, " \t");
+    if (snprintf(text, VALUE, "%.*s", (int)strcspn(item, ","), item) >= VALUE)
+        return orw_error(ORW_ERR_INPUT, "%s: %s: found '%s...', too long for the name of a run", of->line.origin,
+                         of->line.name, text);
+    strcpy(of->value, orw_text_trim(text));
+    return ORW_OK;
+}
+
+static orw_status check_key(const orw_config *config, const list *of) {
+    const char *name = of->line.name, *nearest = orw_config_nearest(config, of->key);
+    const orw_option *option = orw_config_option(config, of->key);
+    if (!option)
+        return orw_error(ORW_ERR_INPUT, "%s: unknown key '%s', the nearest one is '%s'", of->line.origin, name,
+                         nearest + (begins_with(nearest, "run.") ? strlen("run.") : 0));
+    const bool own = strcmp(name, of->key) != 0, scenes = orw_config_has(config, "run.adapters");
+    if (own || orw_is_axis(option) || begins_with(name, "solver.") || (scenes && strcmp(name, "reward") == 0))
+        return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: found %s, expected a key of fine-tuning or of the solver: all runs share data, models, "
+                     "reward and measures (set it outside the groups, with another --out)",
+                     of->line.origin, name);
+}
+
+/* `scratch` takes the value, to see whether its key does. */
+static orw_status check_value(orw_config *scratch, const list *of, orw_dictionary *seen) {
+    const char *origin = of->line.origin, *name = of->line.name;
+    ORW_CALL(orw_config_assign(scratch, origin, of->key, of->value));
+    if (!begins_with(of->key, "run.") && (!*of->value || of->value[strspn(of->value, NAME_SIGNS ".")]))
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: %s: found '%s', expected lower-case letters, digits and . _ - alone, since it "
+                         "becomes part of a run's name",
+                         origin, name, of->value);
+    if (strcmp(name, "method") == 0 && !orw_is_method(of->value))
+        return orw_error(ORW_ERR_INPUT, "%s: method: found '%s', expected one that orw info lists", origin, of->value);
+    if (orw_dictionary_get(seen, orw_config_raw(scratch, of->key)))
+        return orw_error(ORW_ERR_INPUT, "%s: %s: found %s twice, expected every value once", origin, name, of->value);
+    return orw_dictionary_set(seen, orw_config_raw(scratch, of->key), "yes");
+}
+
+static orw_status add_list(orw_config *scratch, const orw_config_line *line, group *to) {
+    list *added = &to->lists[to->count++];
+    orw_dictionary *seen = NULL;
+    *added = (list){.line = *line, .count = 1};
+    const bool own = !strchr(line->name, '.') && !orw_config_has(scratch, line->name);
+    snprintf(added->key, KEY, "%s%s", own ? "run." : "", line->name);
+    ORW_CALL(check_key(scratch, added));
+    if (!*line->value)
+        return orw_error(ORW_ERR_INPUT, "%s: %s: found nothing, which makes no run at all; expected a value or more",
+                         line->origin, line->name);
+    for (const char *c = line->value; *c; c++) added->count += *c == ',';
+    if (to->runs <= MOST_RUNS) to->runs *= added->count;
+    orw_status status = orw_dictionary_create(&seen);
+    for (int i = 0; i < added->count && status == ORW_OK; i++) {
+        status = take_item(added, i);
+        if (status == ORW_OK) status = check_value(scratch, added, seen);
+    }
+    orw_dictionary_destroy(&seen);
+    return status;
+}
+
+static orw_status read_group(orw_config *groups, const orw_config_line *head, group *found) {
+    const orw_config_line *method = orw_config_line_find(groups, head->section, "method"), *line;
+    const orw_config_line *seed = orw_config_line_find(groups, head->section, "seed");
+    const orw_config_line *alpha = orw_config_line_find(groups, head->section, "alpha");
+    const orw_config_line common = {
+        .name = "seed", .value = orw_config_raw(groups, "sweep.seeds"), .origin = "run.seeds"};
+    const orw_config_line zero = {.name = "alpha", .value = "0", .origin = head->origin};
+    *found = (group){.head = head, .runs = 1};
+    if (method) ORW_CALL(add_list(groups, method, found));
+    for (int i = 0; (line = orw_config_line_at(groups, i)); i++) {
+        if (strcmp(line->section, head->section) != 0 || line == head || line == method || line == seed ||
+            line == alpha)
+            continue;
+        if (found->count > MOST_KEYS)
+            return orw_error(ORW_ERR_INPUT, "%s: found more than %d keys in a group, expected fewer", line->origin,
+                             MOST_KEYS);
+        ORW_CALL(add_list(groups, line, found));
+    }
+    if (!method)
+        return orw_error(ORW_ERR_INPUT, "%s: [%s] has no method, expected a line such as method = orw", head->origin,
+                         head->section);
+    if (!seed && !*common.value)
+        found->runs = 0;
+    else
+        ORW_CALL(add_list(groups, seed ? seed : &common, found));
+    return add_list(groups, alpha ? alpha : &zero, found);
+}
+
+/* ---------------------------------------------------------------- its runs -------------------------------------- */
+
+__attribute__((format(printf, 3, 4))) static void append(char *text, size_t capacity, const char *format, ...) {
+    va_list arguments;
+    va_start(arguments, format);
+    vsnprintf(text + strlen(text), capacity - strlen(text), format, arguments);
+    va_end(arguments);
+}
+
+/* The value at hand goes into the label of the run's folder, "-tau3", and into its name in the group unless the file
+ * gives it to the whole group. */
+static orw_status name_value(const list *of, const char *method, char label[256], orw_member *run) {
+    const char *dot = strchr(of->key, '.'), *owner = orw_method_of_key(of->key), *part = label + strlen(label);
+    if (owner && strcmp(owner, method) != 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: found '%s=%s' for runs of %s, expected runs of %s alone, in a group of their own",
+                         of->line.origin, of->key, of->value, method, owner);
+    if (strcmp(of->key, "run.adapters") != 0)
+        append(label, 256, "-%s%s", dot ? dot + 1 : "", of->value);
+    else if (strcmp(of->value, "true") == 0)
+        append(label, 256, "-lora");
+    if (strlen(label) > LONGEST_LABEL)
+        return orw_error(ORW_ERR_INPUT, "%s: the group's keys make the name '%s%s', expected at most %d characters",
+                         of->line.origin, method, label, LONGEST_LABEL);
+    if (*part && (of->count > 1 || !of->line.in_file)) append(run->name, sizeof run->name, "%s-", part + 1);
+    append(run->keys, sizeof run->keys, " %s=%s", of->line.name, of->value);
+    return ORW_OK;
+}
+
+static orw_status make_run(const orw_config *config, group *of, int number, orw_member *run) {
+    char label[256] = "", texts[MOST_KEYS + 1][KEY + VALUE] = {""};
+    const char *overrides[MOST_KEYS + 2] = {texts[0]}, *method = of->lists[0].value;
+    const list *seed = &of->lists[of->count - 2], *alpha = seed + 1;
+    *run = (orw_member){.group = of->head->section + strlen("run."), .origin = of->head->origin};
+    run->translated = !of->head->in_file && strcmp(run->origin, "--set") != 0;
+    for (int i = of->count - 1; i >= 0; number /= of->lists[i--].count)
+        ORW_CALL(take_item(&of->lists[i], number % of->lists[i].count));
+    if (of->lists[0].count > 1) append(run->name, sizeof run->name, "%s-", method);
+    append(run->keys, sizeof run->keys, "%s", method);
+    for (int i = 1; i < of->count - 2; i++) {
+        ORW_CALL(name_value(&of->lists[i], method, label, run));
+        append(texts[i], sizeof *texts, "%s=%s", of->lists[i].key, of->lists[i].value);
+        overrides[i] = texts[i];
+        /* Adapters learn at a rate of their own; one that the group gives comes later, and wins. */
+        if (strcmp(texts[i], "run.adapters=true") == 0 && orw_config_has(config, "lora.rate"))
+            append(texts[0], sizeof *texts, "finetune.rate=%s", orw_config_raw(config, "lora.rate"));
+    }
+    orw_variant *made = &run->variant;
+    ORW_CALL(
+        orw_variant_make(config, label, method, atof(alpha->value), atoi(seed->value), overrides + !*texts[0], made));
+    append(run->name, sizeof run->name, "%s", made->name + strlen(made->setting) + 1);
+    return orw_dictionary_set(made->override, "run.group", "%s", run->group);
+}
+
+static orw_status each_of(const orw_config *config, orw_config *groups, orw_member_body body, void *context) {
+    const orw_config_line *head;
+    for (int i = 0, runs = 0; (head = orw_config_line_at(groups, i)); i++) {
+        group one;
+        if (*head->name || !begins_with(head->section, "run.")) continue;
+        ORW_CALL(read_group(groups, head, &one));
+        if ((runs += one.runs) > MOST_RUNS)
+            return orw_error(ORW_ERR_INPUT, "%s: with [%s] there are more than %d runs, expected shorter lists",
+                             head->origin, head->section, MOST_RUNS);
+        for (int number = 0; number < one.runs; number++) {
+            orw_member run;
+            orw_status status = make_run(config, &one, number, &run);
+            if (status == ORW_OK) status = body(context, &run);
+            orw_variant_clear(&run.variant);
+            ORW_CALL(status);
+        }
+    }
+    return ORW_OK;
+}
+
+orw_status orw_groups_each(const orw_config *config, orw_member_body body, void *context) {
+    orw_config *groups = NULL;
+    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
+    ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &groups));
+    orw_status status = orw_sweep_translate(config, groups);
+    if (status == ORW_OK) status = each_of(config, groups, body, context);
+    orw_config_destroy(&groups);
+    return status;
+}
