@@ -1,9 +1,10 @@
 #!/usr/bin/env python3
-"""A reward of images and prompts: the cosine of a CLIP model's embeddings of both. For HPSv2, PickScore and their like, change score().
+"""A reward of images and prompts: the cosine of a CLIP model's embeddings of both. The reward clip computes it without Python;
+for a scorer of another kind, change score().
 
     reward = command:python3 experiments/sd3/clip_score.py FOLDER
 
-FOLDER is a CLIPModel with its processor, as transformers' save_pretrained writes it. The protocol is in docs/reward-protocol.md."""
+FOLDER is a CLIPModel with its processor, as transformers' save_pretrained writes it. The protocol is in docs/rewards.md."""
 import os
 import struct
 import sys
@@ -12,7 +13,7 @@ import numpy as np
 import torch
 from transformers import CLIPModel, CLIPProcessor
 
-model = CLIPModel.from_pretrained(sys.argv[1]).eval()
+model = CLIPModel.from_pretrained(sys.argv[1]).float().eval()
 processor = CLIPProcessor.from_pretrained(sys.argv[1])
 
 
@@ -20,9 +21,8 @@ processor = CLIPProcessor.from_pretrained(sys.argv[1])
 def score(images, captions):
     """images [count, height, width, channels], uint8; a number for each."""
     inputs = processor(text=captions, images=list(images), return_tensors="pt", padding=True, truncation=True)
-    seen = model.get_image_features(pixel_values=inputs["pixel_values"])
-    read = model.get_text_features(input_ids=inputs["input_ids"], attention_mask=inputs["attention_mask"])
-    return torch.nn.functional.cosine_similarity(seen, read).numpy()
+    found = model(**inputs)  # get_image_features returns other things in transformers 4 and 5
+    return torch.nn.functional.cosine_similarity(found.image_embeds, found.text_embeds).numpy()
 
 
 def main():

@@ -5,12 +5,22 @@
 #include <string.h>
 
 #include "orw/program.h"
+#include "orw/prompts.h"
 
 static const orw_option sd3_options[] = {
     {"sd3.model", ORW_TEXT, "", "", 0, 0, NULL, "model file that orw import made of the transformer", ORW_STAGE_DATA},
     {"sd3.decoder", ORW_TEXT, "", "", 0, 0, NULL, "and of the decoder", ORW_STAGE_DATA},
-    {"sd3.prompts", ORW_TEXT, "", "", 0, 0, NULL, "table of orw import-prompts: samples are drawn under them in turn",
+    {"sd3.prompts", ORW_TEXT, "", "", 0, 0, NULL,
+     "a text file with a prompt a line, or a table of orw import-prompts: samples are drawn under them in turn",
      ORW_STAGE_DATA},
+    {"sd3.text", ORW_TEXT, "", "", 0, 0, NULL,
+     "folder of the text encoders that read a text file; empty: the one that orw import put beside sd3.model",
+     ORW_STAGE_LATER ORW_STAGE_DATA},
+    {"sd3.t5", ORW_BOOL, "", "true", 0, 0, NULL,
+     "T5 reads it too, where that folder has T5; otherwise zeros stand for its tokens", ORW_STAGE_LATER ORW_STAGE_DATA},
+    {"sd3.t5_tokens", ORW_INT, "", "256", 2, ORW_T5_MOST_TOKENS, NULL,
+     "tokens of T5 behind CLIP's 77, diffusers' max_sequence_length: fewer make the transformer faster",
+     ORW_STAGE_LATER ORW_STAGE_DATA},
     {"sd3.storage", ORW_CHOICE, "", "f32", 0, 0, "f32|bf16",
      "of the model's matrices: bf16 takes half the memory; a model published in bfloat16 stays the same to the bit, "
      "another is rounded",
@@ -33,6 +43,8 @@ static const char *const stages[] = {ORW_STAGE_DATA, ORW_STAGE_EVALUATE, ORW_STA
 typedef struct experiment {
     orw_program *program;
     orw_model adapted, decoder, table; /* adapted: with adapters that change nothing yet */
+    orw_prompt_list words;             /* empty where sd3.prompts is a table already */
+    orw_text_encoders encoders;
     orw_prompts prompts;
     int *rows;            /* 0, 1, .. of the table */
     orw_reward_host host; /* what rewards can be given */
@@ -53,10 +65,34 @@ static orw_status named(const experiment *self, const char *key, orw_status stat
     return orw_error(status, "%s: %s: %s", key, orw_config_text(self->program->config, key), reason);
 }
 
+static orw_status read_prompts(experiment *self) {
+    const orw_config *config = self->program->config;
+    const char *model = orw_config_text(config, "sd3.model"), *path = orw_config_text(config, "sd3.prompts"),
+               *folder = orw_config_text(config, "sd3.text");
+    const bool t5 = orw_config_bool(config, "sd3.t5");
+    const int t5_tokens = orw_config_int(config, "sd3.t5_tokens");
+    if (!*model) return orw_error(ORW_ERR_INPUT, "sd3.model: empty, expected the name of a model file");
+    if (!*path) return orw_error(ORW_ERR_INPUT, "sd3.prompts: empty, expected the name of a text file or of a table");
+    if (orw_is_prompt_table(path)) {
+        if (!*folder && t5 && t5_tokens == ORW_T5_TOKENS) return load(self, "sd3.prompts", &self->table);
+        return orw_error(ORW_ERR_INPUT,
+                         "sd3.prompts: %s is encoded already, expected no sd3.text, sd3.t5 or sd3.t5_tokens", path);
+    }
+    ORW_CALL(orw_prompt_list_read(path, &self->words));
+    ORW_CALL(orw_text_encoders_find(*folder ? folder : NULL, model, "sd3.text", &self->encoders));
+    self->encoders.t5 = self->encoders.t5 && t5;
+    self->encoders.t5_tokens = t5_tokens;
+    return ORW_OK;
+}
+
+/* Of prompts in words the table stays empty until all else has been found in order: filling it takes minutes. */
 static orw_status open_prompts(experiment *self) {
-    if (!*orw_config_text(self->program->config, "sd3.model"))
-        return orw_error(ORW_ERR_INPUT, "sd3.model: empty, expected the name of a model file");
-    ORW_CALL(load(self, "sd3.prompts", &self->table));
+    const orw_comm *comm = self->program->comm;
+    orw_model *table = &self->table;
+    ORW_CALL(orw_comm_agree(comm, read_prompts(self)));
+    if (self->words.count)
+        ORW_CALL(
+            orw_prompts_prepare(comm, &self->encoders, &self->words, &table->network, &table->values, table->digest));
     ORW_CALL(named(self, "sd3.prompts", orw_prompts_of(self->table.network, self->table.values, &self->prompts)));
     self->rows = malloc((size_t)self->prompts.count * sizeof *self->rows);
     if (!self->rows) return orw_error(ORW_ERR_SYSTEM, "no memory for %d prompts", self->prompts.count);
@@ -139,6 +175,7 @@ static void frame_runs(experiment *self) {
 static void close_experiment(experiment *self) {
     free(self->runs.base_row);
     free(self->rows);
+    orw_prompt_list_clear(&self->words);
     orw_rewards_clear(&self->rewards);
     orw_model_clear(&self->adapted);
     orw_model_clear(&self->decoder);
@@ -152,6 +189,8 @@ static orw_status run_all(orw_program *program) {
     if (status == ORW_OK) status = orw_comm_agree(program->comm, open_models(&self));
     if (status == ORW_OK) status = open_rewards(&self);
     if (status == ORW_OK) frame_runs(&self);
+    if (status == ORW_OK && self.words.count && orw_program_stage(program, "rewards") && !program->only_looks)
+        status = orw_prompts_encode(program->comm, &self.encoders, &self.words, self.table.network, self.table.values);
     if (status == ORW_OK && orw_program_stage(program, "rewards")) status = orw_run_base(&self.runs);
     if (status == ORW_OK && orw_program_stage(program, "finetune")) status = orw_run_sweep(&self.runs);
     close_experiment(&self);

@@ -9,11 +9,12 @@
 #include "folder.h"
 #include "orw/data.h"
 #include "pipeline.h"
+#include "prompts.h"
 #include "stability.h"
 
 static const char usage[] =
     "usage: orw import SOURCE OUT.h5 [--config CONFIG.json] [--base BASE.h5] [--height H] [--width W] [--shift S]\n"
-    "                  [--prefix TEXT]\n"
+    "                  [--prefix TEXT] [--encoders all|clip|none]\n"
     "Turns a PyTorch checkpoint into a model file; `orw export-weights` turns it back, bit for bit where it was "
     "float32.\n"
     "`orw sample` draws from it, and base.init = OUT.h5 makes it the base model of an experiment. SOURCE is one of\n"
@@ -23,7 +24,7 @@ static const char usage[] =
     "  DIR                          a UNet2DModel of diffusers with its scheduler, as a DDPMPipeline is saved\n"
     "  DIR                          a Stable Diffusion 3 or 3.5 of diffusers: its transformer/ and the shift of "
     "scheduler/;\n"
-    "                               the decoder in vae/ goes to OUT.decoder.h5\n"
+    "                               the decoder in vae/ goes to OUT.decoder.h5, text encoders to OUT.text/\n"
     "  sd3_medium.safetensors       the same as Stability AI publishes it, in one file\n"
     "\n"
     "The network is built from the file's metadata: model = torchcfm.UNetModelWrapper, in_channels, height, width,\n"
@@ -44,6 +45,7 @@ static const char usage[] =
     "                 the folder); what disagrees is refused; where none says it, alpha is the rank, and that is said\n"
     "  --height H, --width W  of the latents, an eighth of the image's, that the model is to be used at (default: its\n"
     "                 config's sample_size)\n"
+    "  --encoders E   which text encoders of DIR are taken: all, clip (no T5) or none (default: those that it has)\n"
     "  --shift S      of the sampler's times, where no scheduler_config.json says it\n"
     "  --prefix TEXT  which network of a file that holds several, by how its names begin: ema_model.\n"
     "\n"
@@ -64,6 +66,7 @@ enum { KEY_MOST = 128, VALUE_MOST = 60000, NOTES_MOST = 1000 };
 typedef struct request {
     const char *path, *out, *config, *base, *prefix;
     const char *height, *width, *shift; /* of the description, where given */
+    const char *encoders;               /* which text encoders; NULL: not said */
     const char *scheduler;              /* scheduler_config.json, or NULL */
     bool decoder;                       /* of a file that has both, the decoder is meant */
     char place[ORW_OUTPUT];             /* where `out` is written to */
@@ -332,6 +335,7 @@ static orw_status import_both(const request *transformer, request *decoder) {
 
 static orw_status import_folder(request *r) {
     orw_folder_part part, vae;
+    orw_text_encoders text;
     char scheduler[ORW_OUTPUT];
     bool found, decodes;
     if (r->config) return orw_error(ORW_ERR_INPUT, "%s: a folder, expected no --config", r->path);
@@ -344,10 +348,12 @@ static orw_status import_folder(request *r) {
             "%s: a folder without transformer/, expected a Stable Diffusion 3 of diffusers, or a UNet2DModel", r->path);
     ORW_CALL(orw_folder_find(r->path, "vae", &vae, &decodes));
     if (orw_folder_scheduler(r->path, scheduler)) r->scheduler = scheduler;
+    ORW_CALL(orw_cli_text_choose(r->path, r->encoders, r->out, &text));
     r->path = part.weights;
     r->config = part.config;
     request decoder = {.path = vae.weights, .config = vae.config};
-    return decodes ? import_both(r, &decoder) : import(r);
+    ORW_CALL(decodes ? import_both(r, &decoder) : import(r));
+    return orw_cli_text_take(&text, r->out);
 }
 
 /* A file, which may be Stability AI's with the decoder in it. */
@@ -382,6 +388,8 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
     ORW_CALL(orw_cli_model(&r->path));
     const char *const inputs[] = {r->path, r->base ? r->base : r->path, r->config ? r->config : r->path, NULL};
     ORW_CALL(orw_cli_output(r->out, inputs, r->place));
+    if (r->encoders && (r->base || !orw_is_folder(r->path) || orw_is_pipeline(r->path)))
+        return orw_error(ORW_ERR_INPUT, "--encoders: only for the folder of a Stable Diffusion 3, found %s", r->path);
     if (orw_is_pipeline(r->path)) {
         if (r->config || r->base || r->height || r->width || r->shift)
             return orw_error(ORW_ERR_INPUT, "%s: the folder of a U-Net says all about it, expected no options",
@@ -395,9 +403,9 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
 int orw_cli_import(int argc, char **argv) {
     request r = {0};
     const orw_cli_option options[] = {
-        {"--config", ORW_CLI_TEXT, &r.config, 0, 0}, {"--base", ORW_CLI_MODEL, &r.base, 0, 0},
-        {"--height", ORW_CLI_TEXT, &r.height, 0, 0}, {"--width", ORW_CLI_TEXT, &r.width, 0, 0},
-        {"--shift", ORW_CLI_TEXT, &r.shift, 0, 0},   {"--prefix", ORW_CLI_TEXT, &r.prefix, 0, 0},
-        {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+        {"--config", ORW_CLI_TEXT, &r.config, 0, 0},     {"--base", ORW_CLI_MODEL, &r.base, 0, 0},
+        {"--height", ORW_CLI_TEXT, &r.height, 0, 0},     {"--width", ORW_CLI_TEXT, &r.width, 0, 0},
+        {"--shift", ORW_CLI_TEXT, &r.shift, 0, 0},       {"--prefix", ORW_CLI_TEXT, &r.prefix, 0, 0},
+        {"--encoders", ORW_CLI_TEXT, &r.encoders, 0, 0}, {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 2, 2, answer, &r);
 }

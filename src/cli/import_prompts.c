@@ -1,4 +1,4 @@
-/* import_prompts.c - `orw import-prompts`: prompts that text encoders outside of the suite have read, as a table. */
+/* import_prompts.c - `orw import-prompts`: prompts in words, or embeddings that another program made, as a table. */
 #include "orw/store.h"
 
 #include <inttypes.h>
@@ -7,24 +7,25 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli.h"
+#include "prompts.h"
 
 static const char usage[] =
-    "usage: orw import-prompts FILE.safetensors OUT.h5 [--for MODEL.h5]\n"
-    "Turns prompts that Stable Diffusion 3's text encoders have read into a table that samples are drawn under.\n"
-    "FILE.safetensors has, in F32, F16 or BF16,\n"
+    "usage: orw import-prompts FILE OUT.h5 [--for MODEL.h5] [--text DIR] [--no-t5] [--t5-tokens N]\n"
+    "Makes a table of encoded prompts, under which Stable Diffusion 3 draws. FILE.txt has a prompt a line, which the\n"
+    "model's text encoders read; under mpirun the processes share that work. Any other FILE is a safetensors file\n"
+    "that has, in F32, F16 or BF16,\n"
     "\n"
     "  prompt_embeds [B, T, 4096]           T = 154 or 333; as diffusers' encode_prompt returns them\n"
     "  pooled_prompt_embeds [B, 2048]       or: pooled\n"
     "  negative_prompt_embeds [1, T, 4096]  of the empty prompt, for guidance\n"
     "  negative_pooled_prompt_embeds [1, 2048]  or: negative_pooled\n"
     "\n"
-    "and among its metadata, if wanted, prompts: a JSON list of the B texts, which rewards are given. docs/weights.md "
-    "has "
-    "the lines\n"
-    "of Python that make it.\n"
+    "and among its metadata, if wanted, prompts: a JSON list of the B texts, which rewards are given.\n"
+    "experiments/sd3/encode_prompts.py makes such a file.\n"
     "\n"
-    "  --for MODEL.h5  also checks that the widths are those that this transformer takes\n";
+    "  --for MODEL.h5  also checks that the widths are those that this transformer takes\n" ORW_CLI_WORDS_USAGE;
+
+enum { MOST_TEXT = 60000 }; /* bytes of all texts: an attribute of the file holds them */
 
 typedef struct tensors {
     const char *path;
@@ -71,11 +72,11 @@ static orw_status check_texts(const tensors *t, const char *texts) {
     bool good = json_is_array(list) && json_array_size(list) == (size_t)t->prompts;
     json_array_foreach(list, i, item) good = good && json_is_string(item);
     json_decref(list);
-    if (good && strlen(texts) <= 60000) return ORW_OK;
+    if (good && strlen(texts) <= MOST_TEXT) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "%s: __metadata__ key prompts: expected a JSON list of %" PRId64
-                     " texts, of at most 60000 characters",
-                     t->path, t->prompts);
+                     " texts, of at most %d characters",
+                     t->path, t->prompts, MOST_TEXT);
 }
 
 static orw_status describe(const tensors *t, orw_dictionary *description) {
@@ -142,6 +143,12 @@ done:
     return status;
 }
 
+static void tell(const char *out, const orw_network *table) {
+    const orw_dictionary *description = orw_network_description(table);
+    printf("%s: %s prompts of %s tokens, and the empty one\n", out, orw_dictionary_get(description, "prompts"),
+           orw_dictionary_get(description, "tokens"));
+}
+
 static orw_status import(tensors *t, const char *out, const char *place, const char *model) {
     orw_dictionary *description = NULL;
     orw_network *network = NULL;
@@ -156,8 +163,7 @@ static orw_status import(tensors *t, const char *out, const char *place, const c
                     : orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu numbers", t->path, orw_network_size(network));
     if (status == ORW_OK && model) status = check_model(t, model, network, values);
     if (status == ORW_OK) status = save(t, place, network, values);
-    if (status == ORW_OK)
-        printf("%s: %" PRId64 " prompts of %" PRId64 " tokens, and the empty one\n", out, t->prompts, t->tokens);
+    if (status == ORW_OK) tell(out, network);
 done:
     orw_dictionary_destroy(&description);
     free(values);
@@ -165,11 +171,56 @@ done:
     return status;
 }
 
+/* ---------------------------------------------------------------- prompts in words ------------------------------ */
+
+static bool is_list(const char *path) {
+    const char *dot = strrchr(path, '.');
+    return dot && strcasecmp(dot, ".txt") == 0;
+}
+
+static orw_status read_list(const char *path, orw_prompt_list *list) {
+    ORW_CALL(orw_prompt_list_read(path, list));
+    char *texts = orw_prompt_list_json(list);
+    const size_t length = texts ? strlen(texts) : 0;
+    free(texts);
+    if (length <= MOST_TEXT) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: %zu bytes of prompts, expected at most %d in a table; sd3.prompts takes the list itself",
+                     path, length, MOST_TEXT);
+}
+
+/* Collective. */
+static orw_status encode(const orw_comm *comm, const tensors *t, const orw_cli_words *words, const char *out,
+                         const char *place, const char *model) {
+    const bool first = orw_comm_rank(comm) == 0;
+    orw_text_encoders encoders;
+    orw_prompt_list list;
+    orw_network *table = NULL;
+    float *values = NULL;
+    if (!model && !words->folder)
+        return orw_error(ORW_ERR_INPUT, "%s: prompts in words, expected --for MODEL.h5 or --text DIR", t->path);
+    orw_status status = read_list(t->path, &list);
+    if (status == ORW_OK) status = orw_cli_words_find(words, model, &encoders);
+    ORW_TRY(status, orw_comm_agree(comm, status), done);
+    ORW_TRY(status, orw_prompts_prepare(comm, &encoders, &list, &table, &values, NULL), done);
+    ORW_TRY(status, orw_comm_agree(comm, first && model ? check_model(t, model, table, values) : ORW_OK), done);
+    ORW_TRY(status, orw_prompts_encode(comm, &encoders, &list, table, values), done);
+    ORW_TRY(status, orw_comm_agree(comm, first ? save(t, place, table, values) : ORW_OK), done);
+    if (first) tell(out, table);
+done:
+    free(values);
+    orw_network_destroy(&table);
+    orw_prompt_list_clear(&list);
+    return status;
+}
+
 int orw_cli_import_prompts(int argc, char **argv) {
     const char *model = NULL;
     char place[ORW_OUTPUT];
     tensors t = {.path = NULL};
-    const orw_cli_option options[] = {{"--for", ORW_CLI_TEXT, &model, 0, 0}, {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    orw_cli_words words = {.folder = NULL};
+    const orw_cli_option options[] = {
+        {"--for", ORW_CLI_TEXT, &model, 0, 0}, ORW_CLI_WORDS_OPTIONS(words), {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands operands;
     if (orw_cli_help(argc, argv, usage)) return 0;
     orw_status status = orw_cli_read(argc, argv, usage, options, 2, 2, &operands);
@@ -178,6 +229,13 @@ int orw_cli_import_prompts(int argc, char **argv) {
         const char *const inputs[] = {t.path, model ? model : t.path, NULL};
         status = orw_cli_output(operands.words[1], inputs, place);
     }
+    if (status == ORW_OK && is_list(t.path)) {
+        orw_comm *comm = NULL;
+        status = orw_comm_begin(NULL, NULL, &comm);
+        if (status == ORW_OK) status = encode(comm, &t, &words, operands.words[1], place, model);
+        return orw_comm_end(&comm, status);
+    }
+    if (status == ORW_OK) status = orw_cli_words_unused(&words);
     if (status == ORW_OK) status = orw_safetensors_open(t.path, &t.file);
     if (status == ORW_OK) status = import(&t, operands.words[1], place, model);
     orw_safetensors_close(&t.file);

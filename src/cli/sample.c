@@ -9,12 +9,13 @@
 #include <string.h>
 
 #include "images.h"
+#include "prompts.h"
 
 static const char usage[] =
     "usage: orw sample MODEL.h5 OUT [--count N] [--seed S] [--solver NAME] [--steps N] [--tolerance X]\n"
     "                                  [--label L | --prompt TEXT] [--guidance G] [--shift S]\n"
     "                                  [--prompts PROMPTS.h5] [--decoder DECODER.h5] [--base BASE.h5]\n"
-    "                                  [--precision f32|bf16]\n"
+    "                                  [--precision f32|bf16] [--text DIR] [--no-t5] [--t5-tokens N]\n"
     "Draws from a saved flow model. OUT is NAME.h5, a samples file, of which `orw grid` makes a sheet; NAME.npy, "
     "uint8\n"
     "[N,H,W,C] for NumPy; or NAME/, a folder of PNG files. For MODEL.h5 may stand a name: sprites, ddpm-cifar10.\n"
@@ -26,10 +27,12 @@ static const char usage[] =
     "  --tolerance X   of one adaptive step (default 1e-4)\n"
     "  --label L       class, for models that take one (default: each in turn); -1: none, which only a model trained\n"
     "                  with pretrain.condition_dropout knows\n"
-    "  --prompt TEXT   \"a cat on the left of a dog\", for models that take captions; a class by its name\n"
+    "  --prompt TEXT   \"a cat on the left of a dog\", for models that take captions; a class by its name;\n"
+    "                  any words for a Stable Diffusion 3\n"
     "  --guidance G    classifier-free guidance, v_none + G (v_cond - v_none) (default 1: none)\n"
     "  --shift S       of the solver's times, as Stable Diffusion 3's; 1: equal steps (default: the model's own)\n"
-    "  --prompts FILE  of orw import-prompts, for a Stable Diffusion 3: --label L is its prompt number L, from 0\n"
+    "  --prompts FILE  of orw import-prompts, for a Stable Diffusion 3: --label L is its prompt number L, from 0,\n"
+    "                  --prompt one of its texts\n" ORW_CLI_WORDS_USAGE
     "  --decoder FILE  latents become images: the decoder that orw import found beside the model\n"
     "  --precision P   bf16: operands of its products are rounded to bfloat16 (default f32)\n"
     "  --base FILE     the model that a file of adapters belongs to, where it is no longer where that file says\n"
@@ -40,6 +43,7 @@ enum { BATCH = 64, each = -2 /* label after label */ };
 typedef struct request {
     const char *model, *out, *solver, *tolerance, *prompt, *guidance, *shift, *prompts, *decoder, *base, *precision;
     int count, seed, steps, label;
+    orw_cli_words words;
 } request;
 
 static orw_status read_number(const char *option, const char *text, double least, double most, double *value) {
@@ -78,6 +82,7 @@ typedef struct models {
     part flow, prompts, decoder;
     orw_dictionary *about; /* what the flow's file says of it */
     char digest[17];
+    int row; /* of --prompt among the prompts */
 } models;
 
 static void close_models(models *m) {
@@ -109,6 +114,10 @@ static orw_status read_prompt(const request *asked, const models *m, int *tokens
     const int nouns = vocabulary ? atoi(vocabulary) - orw_vocabulary_size(0) : 0;
     orw_sprites *sprites = NULL;
     orw_caption caption;
+    if (m->prompts.network) {
+        *tokens = m->row;
+        return ORW_OK;
+    }
     if (orw_network_condition_width(network) == 1) return find_class(asked, m->about, tokens);
     if (orw_network_condition_width(network) != ORW_CAPTION_TOKENS || nouns < 1)
         return orw_error(ORW_ERR_INPUT, "--prompt: %s holds a %s that takes no captions of the suite", asked->model,
@@ -149,8 +158,10 @@ static orw_status make_conditions(const request *asked, const models *m, int **c
         return orw_error(ORW_ERR_INPUT, "--prompt: %s holds a %s that takes no captions", asked->model,
                          orw_network_kind(network));
     if (!width && strcmp(orw_network_kind(network), "mmdit") == 0)
-        return orw_error(ORW_ERR_INPUT, "%s: holds a mmdit without a text encoder (key vocabulary): no --prompts given",
-                         asked->model);
+        return orw_error(
+            ORW_ERR_INPUT,
+            "%s: holds a mmdit without a text encoder (key vocabulary): no --prompts given, and no --prompt",
+            asked->model);
     if (!width) return ORW_OK;
     const size_t count = (size_t)(asked->count + BATCH) * (size_t)width;
     const bool in_turn = asked->label == each && width == 1 && !asked->prompts && !asked->prompt;
@@ -175,7 +186,7 @@ static orw_status check_learnt(const request *asked, const models *m, const int 
     if (conditions && !asked->prompts && conditions[0] < 0 && orw_always_conditioned(m->about))
         return orw_error(ORW_ERR_INPUT, "%s: never saw a sample without its condition; expected %s", asked->model,
                          classes ? "--label or --prompt with one" : "--prompt");
-    if (classes == 0 || asked->prompts || conditions[0] < 0) return ORW_OK;
+    if (classes == 0 || m->prompts.network || conditions[0] < 0) return ORW_OK;
     int *learnt = malloc(((size_t)classes + 1) * sizeof *learnt), c = 0;
     if (!learnt) return orw_error(ORW_ERR_SYSTEM, "no memory for %d classes", classes);
     const int count = orw_classes_learnt(m->about, classes, learnt);
@@ -242,6 +253,9 @@ static orw_status describe(const request *asked, const models *m, const orw_solv
     if (asked->shift) ORW_CALL(orw_dictionary_set(about, "solver.shift", "%.9g", solver->shift));
     if (asked->prompt) ORW_CALL(orw_dictionary_set(about, "prompt", "%s", asked->prompt));
     if (asked->prompts) ORW_CALL(orw_dictionary_set(about, "prompts", "%s", asked->prompts));
+    if (asked->words.folder) ORW_CALL(orw_dictionary_set(about, "sd3.text", "%s", asked->words.folder));
+    if (asked->words.without_t5) ORW_CALL(orw_dictionary_set(about, "sd3.t5", "false"));
+    if (asked->words.t5_tokens) ORW_CALL(orw_dictionary_set(about, "sd3.t5_tokens", "%d", asked->words.t5_tokens));
     if (asked->decoder) ORW_CALL(orw_dictionary_set(about, "decoder", "%s", asked->decoder));
     return asked->label < 0 ? ORW_OK : orw_dictionary_set(about, "label", "%d", asked->label);
 }
@@ -308,17 +322,18 @@ static orw_status open_models(const request *asked, models *m) {
                          orw_network_kind(m->flow.network));
     ORW_CALL(orw_dictionary_create(&m->about));
     ORW_CALL(orw_run_file_provenance(asked->model, m->about));
-    if (asked->prompts) {
-        orw_prompts prompts;
-        ORW_CALL(orw_model_load(asked->prompts, &m->prompts.network, &m->prompts.values, NULL));
-        ORW_CALL(orw_cli_named(orw_prompts_of(m->prompts.network, m->prompts.values, &prompts), asked->prompts));
-        ORW_CALL(orw_cli_named(orw_cli_named(orw_network_give_prompts(m->flow.network, &prompts), asked->model),
-                               asked->prompts));
-        if (asked->label >= prompts.count)
-            return orw_error(ORW_ERR_INPUT, "--label: %d found, but %s has prompts 0 .. %d", asked->label,
-                             asked->prompts, prompts.count - 1);
-    }
     return asked->decoder ? open_decoder(asked, m) : ORW_OK;
+}
+
+/* A Stable Diffusion 3 gets a table of prompts; of all other models the conditions are their own. */
+static orw_status open_prompts(const orw_comm *comm, const request *asked, models *m) {
+    orw_network *flow = m->flow.network;
+    const bool reads_none = !orw_network_condition_width(flow) && strcmp(orw_network_kind(flow), "mmdit") == 0;
+    if (!asked->prompts && !(asked->prompt && reads_none)) return orw_cli_words_unused(&asked->words);
+    const orw_cli_prompted prompted = {asked->base ? asked->base : asked->model, asked->prompts, asked->prompt,
+                                       asked->words};
+    m->row = asked->label;
+    return orw_cli_prompts_give(comm, &prompted, flow, &m->prompts.network, &m->prompts.values, &m->row);
 }
 
 /* x[count, H*W*C] of the flow as images; *x is replaced, the shape becomes theirs. */
@@ -369,6 +384,7 @@ static orw_status sample(const orw_comm *comm, const request *asked) {
     orw_network_shape(m.flow.network, &height, &width, &channels);
     ORW_TRY(status, check_channels(asked->out, asked->decoder ? orw_network_outputs(m.decoder.network) : channels),
             done);
+    ORW_TRY(status, open_prompts(comm, asked, &m), done);
     ORW_TRY(status, make_conditions(asked, &m, &conditions), done);
     ORW_TRY(status, check_learnt(asked, &m, conditions, &solver), done);
     orw_field field = {.network = m.flow.network, .values = m.flow.values};
@@ -396,14 +412,21 @@ done:
 
 int orw_cli_sample(int argc, char **argv) {
     request asked = {.solver = "midpoint", .precision = "f32", .count = 64, .steps = 8, .label = each};
-    const orw_cli_option options[] = {
-        {"--count", ORW_CLI_INT, &asked.count, 1, 1 << 24},    {"--seed", ORW_CLI_INT, &asked.seed, 0, INT_MAX},
-        {"--solver", ORW_CLI_TEXT, &asked.solver, 0, 0},       {"--steps", ORW_CLI_INT, &asked.steps, 1, 1 << 20},
-        {"--label", ORW_CLI_INT, &asked.label, -1, INT_MAX},   {"--prompt", ORW_CLI_TEXT, &asked.prompt, 0, 0},
-        {"--guidance", ORW_CLI_TEXT, &asked.guidance, 0, 0},   {"--shift", ORW_CLI_TEXT, &asked.shift, 0, 0},
-        {"--prompts", ORW_CLI_TEXT, &asked.prompts, 0, 0},     {"--decoder", ORW_CLI_TEXT, &asked.decoder, 0, 0},
-        {"--tolerance", ORW_CLI_TEXT, &asked.tolerance, 0, 0}, {"--base", ORW_CLI_MODEL, &asked.base, 0, 0},
-        {"--precision", ORW_CLI_TEXT, &asked.precision, 0, 0}, {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    const orw_cli_option options[] = {{"--count", ORW_CLI_INT, &asked.count, 1, 1 << 24},
+                                      {"--seed", ORW_CLI_INT, &asked.seed, 0, INT_MAX},
+                                      {"--solver", ORW_CLI_TEXT, &asked.solver, 0, 0},
+                                      {"--steps", ORW_CLI_INT, &asked.steps, 1, 1 << 20},
+                                      {"--label", ORW_CLI_INT, &asked.label, -1, INT_MAX},
+                                      {"--prompt", ORW_CLI_TEXT, &asked.prompt, 0, 0},
+                                      {"--guidance", ORW_CLI_TEXT, &asked.guidance, 0, 0},
+                                      {"--shift", ORW_CLI_TEXT, &asked.shift, 0, 0},
+                                      {"--prompts", ORW_CLI_TEXT, &asked.prompts, 0, 0},
+                                      {"--decoder", ORW_CLI_TEXT, &asked.decoder, 0, 0},
+                                      {"--tolerance", ORW_CLI_TEXT, &asked.tolerance, 0, 0},
+                                      {"--base", ORW_CLI_MODEL, &asked.base, 0, 0},
+                                      {"--precision", ORW_CLI_TEXT, &asked.precision, 0, 0},
+                                      ORW_CLI_WORDS_OPTIONS(asked.words),
+                                      {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands operands;
     char place[ORW_OUTPUT];
     orw_comm *comm = NULL;

@@ -1,13 +1,15 @@
-# pipeline.t - from a folder of diffusers to images under prompts: the lines of docs/weights.md, on a tiny Stable Diffusion 3 with text
+# pipeline.t - from a folder of diffusers to images under prompts: the scripts of experiments/sd3, on a tiny Stable Diffusion 3 with text
 # encoders of the real classes.
 . "$ORW_ROOT/tests/sd3/sd3.sh"
 needs_python diffusers transformers
 their pipeline .
 report $? "a whole pipeline" || done_testing
-sed -n '/^<!-- prompts -->/,/^```$/p' "$ORW_ROOT/docs/weights.md" | sed '1,2d;$d; s/"stable-diffusion-3.5-medium"/"tiny"/' > encode.py
-printf 'a cat on a mat\nthe same cat, at night\n\n' > prompts.txt
-run "$python" encode.py
-is "$status" 0 "the lines of the documentation run: $(tail -n 1 tap.err)"
+printf 'a cat on a mat\nthe same cat, at night\na dog\n' > prompts.txt
+encode() { run "$python" "$ORW_ROOT/experiments/sd3/encode_prompts.py" tiny prompts.txt "$@"; }
+encode prompts.safetensors
+is "$status" 0 "diffusers encodes prompts: $(tail -n 1 tap.err)"
+mv tiny/text_encoder_3 t5 && encode no-t5.safetensors && mv t5 tiny/text_encoder_3
+is "$status" 0 "also where T5 was not downloaded: $(tail -n 1 tap.err)"
 run "$orw" import tiny sd3.h5 --height 10 --width 14
 is "$status" 0 "the folder is imported: $err"
 like "$out" "^sd3.h5: mmdit, " "the transformer"
@@ -28,6 +30,10 @@ draw night.h5 --label 1 --decoder sd3.decoder.h5
 report $? "another prompt, another image"
 run "$theirs" prompt sd3.h5 prompts.h5 prompts.safetensors
 is "$out" "0" "rows of the table are the tensors, the empty prompt is condition -1"
+"$orw" import-prompts prompts.txt ours.h5 --for sd3.h5 > /dev/null 2>&1
+near "$("$theirs" prompt sd3.h5 ours.h5 prompts.safetensors)" 2e-5 "the suite's own encoders make the same rows"
+"$orw" import-prompts prompts.txt ours.h5 --for sd3.h5 --no-t5 > /dev/null 2>&1
+near "$("$theirs" prompt sd3.h5 ours.h5 no-t5.safetensors)" 2e-5 "and without T5"
 
 # ---- bad input
 fails "label: 3 found, but prompts.h5 has prompts 0 .. 2" "a prompt that there is not" "$orw" sample sd3.h5 no.h5 --prompts prompts.h5 --label 3

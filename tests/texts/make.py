@@ -1,10 +1,11 @@
-"""Makes tests/texts/fixtures: tiny models of random numbers, and what transformers and diffusers compute with them.
+"""Makes tests/texts/fixtures: tiny models of random numbers, and what transformers and diffusers compute with them in float64.
 
     python tests/texts/make.py MODELS
 
 MODELS has the folders siglip-base and flan-t5-small, and clip with the files of CLIP's own tokenizer."""
 
 import collections
+import contextlib
 import json
 import random
 import shutil
@@ -20,6 +21,7 @@ import numpy as np
 import sentencepiece
 import torch
 import transformers as tf
+from PIL import Image
 from safetensors.torch import save_file
 
 OUT, MODELS = Path(__file__).parent / "fixtures", Path(sys.argv[1])
@@ -73,12 +75,11 @@ def byte_pairs(folder, texts, pad):
 def unigrams(folder, texts, **config):
     """With a few rules in place of NFKC's table, which has 240 kB."""
     write_json(folder / "tokenizer_config.json", config)
-    with tempfile.NamedTemporaryFile("w") as rules, open(folder / "spiece.model", "wb") as model:
-        rules.write("9\t20\nA\t20\nD\t20\nA0\t20\n2581\t20\n3000\t20\nFB01\t66 69\n65 301\tE9\n")
-        rules.flush()
+    with open(folder / "spiece.model", "wb") as model, tempfile.TemporaryDirectory() as scratch, contextlib.chdir(scratch):
+        Path("rules.tsv").write_text("9\t20\nA\t20\nD\t20\nA0\t20\n2581\t20\n3000\t20\nFB01\t66 69\n65 301\tE9\n")
         sentencepiece.SentencePieceTrainer.train(
             sentence_iterator=iter(texts[40:]), model_writer=model, vocab_size=300, character_coverage=0.99, pad_id=0, eos_id=1,
-            unk_id=2, bos_id=-1, normalization_rule_tsv=rules.name, num_threads=1, minloglevel=2)
+            unk_id=2, bos_id=-1, normalization_rule_tsv="rules.tsv", num_threads=1, minloglevel=2)
     return tf.AutoTokenizer.from_pretrained(folder)
 
 
@@ -101,7 +102,7 @@ def stirred(model, folder, **how):
     for name, values in model.named_parameters():
         values.normal_(float(values.dim() == 1 and name.endswith("weight")) + 2 * ("logit_scale" in name), 0.3)
     model.half().save_pretrained(folder, **how)
-    return model.float().eval()
+    return model.double().eval()
 
 
 def tower(width, tokenizer=None, **more):
@@ -159,11 +160,14 @@ def main():
     write_tokens(texts, ours | real)
 
     tokens = real["models/flan-t5-small"](PROMPTS, padding="max_length", max_length=256, truncation=True, return_tensors="pt").input_ids
-    found["flan-t5-small"] = tf.T5EncoderModel.from_pretrained(MODELS / "flan-t5-small")(tokens)[0].flatten()[::101].contiguous()
-    save_file(found, OUT / "prompts.safetensors")
+    found["flan-t5-small"] = tf.T5EncoderModel.from_pretrained(MODELS / "flan-t5-small").double()(tokens)[0].flatten()[::101]
+    save_file({name: numbers.float() for name, numbers in found.items()}, OUT / "prompts.safetensors")
 
     images = np.random.default_rng(1).integers(0, 256, (3, 12, 10, 3), np.uint8)
     np.save(OUT / "images.npy", images)
+    (OUT / "named").mkdir()
+    for i, image in enumerate(images):
+        Image.fromarray(image).save(OUT / f"named/{i}.png")
     square = {"height": 16, "width": 16}
     write_scores("clip", tf.CLIPModel(tf.CLIPConfig(text_config=tower(8, ours["clip"]), vision_config=tower(8), projection_dim=6)),
                  tf.CLIPImageProcessorPil(size={"shortest_edge": 16}, crop_size=square), ours["clip"], images)
