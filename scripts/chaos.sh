@@ -144,7 +144,7 @@ while [ "$done_kills" -lt "$kills" ]; do
     fi
     [ $took -le 10000 ] || fail "the job was still there $took ms after $what was killed"
     # Now and then Open MPI leaves out its second sentence, which names the rank.
-    if [ "$what" != "the job of $ranks" ] && ! grep -q 'rank [0-9].*signal 9\|rank [0-9].* died' "$work/log" &&
+    if [ "$what" != "the job of $ranks" ] && ! grep -q -z 'rank [0-9].*signal[[:space:]]9\|rank [0-9].* died' "$work/log" &&
         ! tail -n 4 "$work/log" | grep -q '1 process returned'; then
         fail "nothing says which rank died: $(tail -n 3 "$work/log")"
     fi

@@ -1,5 +1,6 @@
 /* comm.c - MPI's beginning and end, and how ranks agree on what went wrong. */
 #include "comm.h"
+#include "interactive.h"
 
 #include <limits.h>
 #include <stdlib.h>
@@ -50,7 +51,10 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
     int is_there;
     *comm = NULL;
     ORW_MPI(MPI_Initialized(&is_there));
-    if (!is_there) ORW_MPI(MPI_Init(argc, argv));
+    if (!is_there) {
+        orw_leave_interactive_step();
+        ORW_MPI(MPI_Init(argc, argv));
+    }
     orw_comm *made = calloc(1, sizeof *made);
     if (!made) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     made->began_mpi = !is_there;

@@ -179,7 +179,7 @@ if command -v mpirun > /dev/null; then
     ! kill -0 $pid 2> /dev/null
     report $? "the death of a rank ends the job"
     wait $pid
-    like "$(cat dying.log)" "rank [0-9].*signal 9" "and it is said which one it was"
+    like "$(tr '\n' ' ' < dying.log)" "rank [0-9].*signal 9" "and it is said which one it was"
 else
     skip "mpirun is not installed"
     skip "mpirun is not installed"

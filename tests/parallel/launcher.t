@@ -23,6 +23,12 @@ is "$status" 0 "so is one that was started alone"
 run env SLURM_NTASKS=4 "$program" "$config" $tiny --out some
 is "$status" 0 "and one in a batch job's own script"
 
+# The shell of `srun -n 2 --pty bash` reads its commands; a script under the same srun is run by both tasks.
+echo "SLURM_TASK_PID=\$\$ SLURM_PTY_PORT=0 SLURM_STEP_NUM_TASKS=2 PMI_SIZE=2 '$program' '$config' $tiny --out some; exit" > typed
+run bash < typed
+is "$status" 0 "and one that is typed into an interactive job step: $err"
+fails "PMI_SIZE = 2: found 1 process" "but not one that a step's script starts" bash typed
+
 # Two processes side by side: none works.
 for rank in 0 1; do
     # shellcheck disable=SC2086

@@ -127,7 +127,7 @@ END
     is "$(grep -c yield_when_idle=1 environment.0)" 0 "they do not where the caller says so"
     : > dies
     found=$(unset MPIRUN && reproduce run --profile smoke --np 2)
-    like "$found" "rank 1 .*signal 9" "what mpirun says of a rank that died stays"
+    like "$(printf '%s' "$found" | tr '\n' ' ')" "rank 1 .*signal 9" "what mpirun says of a rank that died stays"
     rm dies
     mv toy.kept build/bin/toy
 else
