@@ -56,11 +56,12 @@ completed() { # completed FUNCTION WORD...: the last one's completions
 is "$(completed _orw orw gr)" grid "completion of commands"
 is "$(completed _orw orw export-w)$(completed _orw orw import-p)" export-weightsimport-prompts "of those with long names, too"
 is "$(completed _orw orw export-weights --me)$(completed _orw orw grid --col)" --merge--columns "of their options"
+is "$(completed _orw orw reproduce veri) $(completed _orw orw reproduce --profile smo)" "verify smoke" "of stages and profiles"
 is "$(completed _orw_finetune finetune x.conf --set weight.t)" weight.tau= "of keys"
 is "$(completed _orw_finetune finetune x.conf --ext)" --extend "and of a driver's options"
 
 # ---- a program outside of the tree
-cp "$ORW_ROOT/tests/install/toy.c" .
+cp "$share/examples/toy.c" .
 [ "$(wc -l < toy.c)" -le 80 ]
 report $? "a program of at most 80 lines"
 PKG_CONFIG_PATH=$orw/lib/pkgconfig
@@ -72,8 +73,9 @@ cc -std=c11 -Wall -Wextra -Werror $sanitize -o toy toy.c $(pkg-config --cflags -
 report $? "builds with what pkg-config says: $(tail -n 1 cc.log)" || tap_show cc "$(cat cc.log)"
 LD_LIBRARY_PATH=$orw/lib${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
 export LD_LIBRARY_PATH
-run ./toy result
-is "$status" 0 "and runs: $(tail -n 1 tap.err)"
+run ./toy
+is "$status" 0 "and runs where it was compiled: $(tail -n 1 tap.err)"
+mv toy-results result
 "$orw/bin/orw" export result/run.h5 evaluation > evaluation.tsv
 awk -F '\t' '/^#/ { for (i = 1; i <= NF; i++) if ($i ~ /reward_mean/) c = i; next } !n++ { first = $c } { last = $c } END { exit !(c && last > first + 0.5) }' evaluation.tsv
 report $? "its reward rises" || tap_show evaluation "$(cat evaluation.tsv)"
