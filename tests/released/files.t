@@ -1,0 +1,63 @@
+#!/bin/sh
+# files.t - what each released format version has stored (N/files.tar.xz, by make.sh) is opened, gone on with and drawn.
+# shellcheck source=tests/tap.sh
+. "$ORW_ROOT/tests/tap.sh"
+needs xz
+orw=$BUILD/bin/orw
+one=finetune/runs/orw-alpha0.5-seed1
+digest() { "$orw" info "$1" | grep 'parameters@xxh64' | awk '{ print $2 }' | grep . || echo "no digest of $1"; }
+finetune() { run "$BUILD/bin/finetune" "$version/tiny.conf" "$@"; }
+# as_then RESULTS TOLERANCE NAME: every number of the release's table, by the name of its column. Other CPUs round otherwise.
+as_then() {
+    "$orw" export "$1/$one/run.h5" metrics | awk -F '\t' -v tolerance="$2" '
+        FNR == 1 { file++; split($0, name); next }
+        { for (i = 1; i <= NF; i++) if (file == 1) then[FNR, name[i]] = $i; else now[FNR, name[i]] = $i }
+        END {
+            for (at in then) {
+                if (!(at in now) || (now[at] ~ /nan/) != (then[at] ~ /nan/)) exit 1
+                if (then[at] !~ /nan/ && (now[at] - then[at]) ^ 2 > tolerance ^ 2 * (1e-4 + then[at] ^ 2)) exit 1
+                compared++
+            }
+            exit compared < 100
+        }' metrics.tsv -
+    report $? "$3"
+}
+
+for version in "$ORW_ROOT"/tests/released/[0-9]*; do
+    echo "# format version ${version##*/}"
+    mkdir "$ORW_TEST_TMP/${version##*/}" && cd "$ORW_TEST_TMP/${version##*/}" && tar xJf "$version/files.tar.xz" || exit 2
+
+    as_then whole 0 "a run file has its numbers"
+    "$orw" export --images now.npy whole/$one/samples/final.h5 && cmp now.npy pixels.npy
+    report $? "a samples file has its pixels"
+    run "$orw" import policy.safetensors policy.h5
+    is "$(digest policy.h5)" "$(digest whole/$one/policy.h5)" "exported weights are their model: $err"
+    run "$orw" import adapters.safetensors again.h5 --base transformer.h5
+    is "$(digest again.h5)" "$(digest adapters.h5)" "so are exported adapters: $err"
+    run "$orw" export-weights adapters.h5 merged.safetensors --merge
+    is "$status" 0 "a file of adapters finds its base beside it: $err"
+
+    for stopped in in-fit:update in-run:round; do
+        finetune --out "${stopped%:*}" --resume
+        like "$err" "goes on at ${stopped#*:} [1-9]" "${stopped%:*}: a checkpoint is gone on from"
+        as_then "${stopped%:*}" 0.005 "to the end that the release came to"
+    done
+
+    before=$(find whole -name '*.h5' -exec cksum {} + | sort)
+    finetune --out whole --complete
+    is "$status" 0 "finished results count as complete"
+    finetune --out whole
+    is "$status $(find whole -name '*.h5' -exec cksum {} + | sort)" "0 $before" "and are not made again"
+
+    "$orw" sample whole/$one/policy.h5 drawn.h5 --count 4 --steps 2 > log 2>&1 && "$orw" grid drawn.h5 drawn.png --count 4 >> log
+    report $? "the model draws"
+    if command -v gnuplot > /dev/null; then
+        "$ORW_ROOT/analysis/figures.sh" "$PWD/whole" smoke > log 2>&1 && "$ORW_ROOT/analysis/report.pl" --out "$PWD/whole" --profile smoke >> log 2>&1
+        report $? "figures and report are made" || tap_show log "$(cat log)"
+        like "$(find whole/figures -name '*.svg' -size +2)" reward "with the curve of the reward"
+        unlike "$(cat whole/report.html)" "Not read" "and nothing is left out"
+    else
+        skip "gnuplot is not installed"
+    fi
+done
+done_testing

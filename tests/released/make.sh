@@ -1,0 +1,33 @@
+#!/bin/sh
+# make.sh CHECKOUT FOLDER - makes FOLDER/files.tar.xz from FOLDER/tiny.conf with the programs of a release, which it builds in CHECKOUT.
+# Once for each format version: made again by later code, the files would prove nothing. Version 1 is of commit 54893197.
+set -eu
+here=$(cd "$(dirname "$0")" && pwd) checkout=$(cd "$1" && pwd) folder=$(cd "$2" && pwd)
+mkdir -p "$checkout/tests/released"
+[ -e "$checkout/tests/released/adapters.c" ] || cp "$here/adapters.c" "$checkout/tests/released"
+make -s -C "$checkout" build/bin/orw build/bin/finetune build/tests/released/adapters
+scratch=$(mktemp -d)
+trap 'rm -rf "$scratch"' EXIT
+cd "$scratch"
+PATH=$checkout/build/bin:$PATH
+cp "$folder/tiny.conf" .
+
+stop() { # stop OUT PLACE: as soon as that place has a checkpoint
+    finetune tiny.conf --out "$1" &
+    while [ ! -e "$1/finetune/$2/checkpoint.h5" ]; do kill -0 $!; done
+    kill -USR1 $!
+    wait $! || [ $? -eq 75 ]
+    rm -f "$1/finetune/$2/checkpoint.previous.h5"
+    [ -e "$1/finetune/$2/checkpoint.h5" ]
+}
+stop in-fit base
+stop in-run runs/orw-alpha0.5-seed1
+finetune tiny.conf --out whole
+run=whole/finetune/runs/orw-alpha0.5-seed1
+orw export $run/run.h5 metrics > metrics.tsv
+orw export --images pixels.npy $run/samples/final.h5
+orw export-weights $run/policy.h5 policy.safetensors
+"$checkout/build/tests/released/adapters"
+orw export-weights adapters.h5 adapters.safetensors --adapters
+rm tiny.conf
+tar --owner=0 --group=0 --sort=name --exclude=.lock -cf - ./* | xz -9e > "$folder/files.tar.xz"
