@@ -40,7 +40,8 @@ typedef struct request {
 } request;
 
 static const orw_bench_item *const groups[] = {
-    orw_bench_machine, orw_bench_kernels, orw_bench_reduce, orw_bench_models, orw_bench_loop, orw_bench_sd3, NULL};
+    orw_bench_machine, orw_bench_kernels, orw_bench_reduce,   orw_bench_models,
+    orw_bench_loop,    orw_bench_sd3,     orw_bench_encoders, NULL};
 
 /* ---------------------------------------------------------------- what is asked for ----------------------------- */
 

@@ -22,7 +22,7 @@ struct orw_bench_item {
     const void *more;                                                          /* likewise */
 };
 extern const orw_bench_item orw_bench_machine[], orw_bench_kernels[], orw_bench_models[], orw_bench_loop[],
-    orw_bench_reduce[], orw_bench_sd3[];
+    orw_bench_reduce[], orw_bench_sd3[], orw_bench_encoders[];
 
 /* ---------------------------------------------------------------- time ------------------------------------------ */
 
