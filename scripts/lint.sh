@@ -61,7 +61,8 @@ lint_c() {
         --suppress=missingIncludeSystem --suppress=unknownMacro --suppress='uninitvar:src/tensor/kernels_*.part.h' "$@"
 }
 lint_shell() { shellcheck --external-sources --source-path=SCRIPTDIR --format=gcc "$@"; }
-lint_tests() { lint_shell --shell=sh "$@"; }
+# Tests hand their functions to `run` and `fails`, which shellcheck takes for code that is never reached (SC2317).
+lint_tests() { lint_shell --shell=sh --exclude=SC2317 "$@"; }
 lint_perl() {
     local file said status=0
     for file; do

@@ -116,8 +116,8 @@ needs_install() { # needs_install yes|no
 
 # Installs programs that only developers need. Each is NAME, or NAME=PACKAGE where Debian's package has another name.
 needs_commands() (
-    commands=("$@")
-    needs_list() { for word in "${commands[@]}"; do echo "command ${word%=*} ${word#*=}"; done; }
+    commands=$*
+    needs_list() { for word in $commands; do echo "command ${word%=*} ${word#*=}"; done; }
     needs_optional() { :; }
     needs_install yes
 )
