@@ -26,6 +26,7 @@ results in DIR (default results/PROFILE). The report holds the figures, so
   --only NAME      draw the figures of one experiment alone
   --conf FILE      of an experiment of your own: its figures.sh draws, too
   --out DIR        the same as DIR
+  --published      draw the published runs of the profile
   --quiet          do not list the figures
 END
 }
@@ -43,8 +44,8 @@ figures() {
                 set -- "$1=$2" "${@:3}"
                 continue ;;
             --out=*) folders+=("${1#--out=}") ;;
-            --profile=* | --only=* | --conf=* | --quiet | -q) options+=("$1") ;;
-            -*) die "unknown option $1: expected --profile, --only, --conf, --out, --quiet or --help" ;;
+            --profile=* | --only=* | --conf=* | --published | --quiet | -q) options+=("$1") ;;
+            -*) die "unknown option $1: expected --profile, --only, --conf, --out, --published, --quiet or --help" ;;
             *) folders+=("$1") ;;
         esac
         shift
