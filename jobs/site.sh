@@ -5,19 +5,36 @@
 site_text() {
     case $(od -An -tx1 -N2 "$site_file") in
         ' ff fe' | ' fe ff') iconv -f UTF-16 -t UTF-8 "$site_file" ;;
+        *' 00') iconv -f UTF-16LE -t UTF-8 "$site_file" ;;
+        ' 00 '*) iconv -f UTF-16BE -t UTF-8 "$site_file" ;;
         *) cat "$site_file" ;;
-    esac | sed -e '1s/^\xef\xbb\xbf//' -e 's/\r*$//' -e 's/\xc2\xa0/ /g' | tr '\r' '\n'
+    esac | sed -e 's/^\xef\xbb\xbf//' -e 's/\r*$//' -e 's/\xc2\xa0/ /g' | tr '\r' '\n'
     echo : # a last line such as `[ -d /scratch ] && ORW_TIME=01:00:00` is no failure
+}
+
+site_refuse() { # site_refuse PATTERN WHY
+    local found
+    found=$(LC_ALL=C grep -a -n -m 1 -E "$1" <<< "$site") || return 0
+    echo "$site_file: line ${found%%:*}: $2" >&2
+    exit 2
+}
+
+# A name that is mistyped would leave the default in force. One that stands again in the file is used or exported there.
+site_unknown() {
+    local name code
+    code=$(cut -d '#' -f 1 <<< "$site")
+    while read -r name; do
+        [ "$(grep -a -o -w -e "$name" <<< "$code" | wc -l)" -gt 1 ] || grep -q -s -w -e "$name" "${tree:-}"jobs/*.s* ||
+            echo "warning: $site_file: $name is no setting of the jobs; if it is for the programs, export it" >&2
+    done < <(LC_ALL=C sed -n -E 's/^[[:blank:]]*(: *"?\$\{)?([Oo][Rr][Ww]_[A-Za-z_]*):?=.*/\2/p' <<< "$code")
 }
 
 # It runs on trial in a subshell, whose first complaint is passed on under the file's own name. No condition around it: -e would be off.
 site_check() {
     local said status
-    said=$(grep -n -m 1 -E $'^[^#]*ORW_[A-Z_]*:?=\xe2\x80[\x98-\x9f]' <<< "$site") || true
-    if [ -n "$said" ]; then
-        echo "$site_file: line ${said%%:*}: typographic quotes, expected \" or '" >&2
-        exit 2
-    fi
+    site_refuse '^\{\\rtf' "rich text (RTF), expected plain text"
+    site_refuse $'^[^#]*ORW_[A-Z_]*:?=\xe2\x80[\x98-\x9f]' "typographic quotes, expected \" or '"
+    site_refuse $'^[^#]*ORW_(SBATCH|LAUNCH):?=([^#]*[ "\'])?\xe2\x80[\x93\x94][a-z]' "a typographic dash, expected - or --"
     set +e
     # shellcheck disable=SC1090
     said=$(set -e; . <(printf '%s\n' "$site") 2>&1 > /dev/null < /dev/null)
@@ -40,6 +57,7 @@ if [ ! -f "$site_file" ] || [ ! -r "$site_file" ]; then
 fi
 site=$(site_text)
 site_check
+site_unknown
 # shellcheck disable=SC1090
 . <(printf '%s\n' "$site")
 unset site

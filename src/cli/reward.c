@@ -120,7 +120,7 @@ static orw_status measure(orw_cli_scorer *scorer, measures *m) {
 
 static void print_row(const measures *m, const char *name, const double *values) {
     printf("%s", name);
-    for (int c = 0; c < m->columns; c++) printf("\t%.9g", values[c]);
+    for (int c = 0; c < m->columns; c++) printf("\t%.9g", isnan(values[c]) ? NAN : values[c]);
     printf("\n");
 }
 

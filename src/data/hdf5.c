@@ -172,7 +172,9 @@ static orw_status look(void *context) {
     if (a->file < 0 && a->format && H5Fis_hdf5(a->path) <= 0)
         return orw_error(ORW_ERR_INPUT, "%s: cannot be read as HDF5: it is %s", a->path, a->format);
     if (a->file < 0)
-        return orw_error(ORW_ERR_INPUT, "%s: cannot be read as HDF5: is it cut off, or still open in its writer?",
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: cannot be read as HDF5: is it cut off? If a program has it open for writing, close it; "
+                         "if that was killed, h5clear -s mends it",
                          a->path);
     ORW_CALL(check_links(a));
     a->set = H5Oopen(a->file, a->name, H5P_DEFAULT);

@@ -150,7 +150,12 @@ saved "with a byte order mark and no-break spaces"
 for order in LE BE; do
     { printf '\357\273\277'; cat "$site"; } | iconv -f UTF-8 -t UTF-16$order > jobs/site.conf
     saved "in UTF-16$order"
+    iconv -f UTF-8 -t UTF-16$order "$site" > jobs/site.conf
+    saved "and without its mark"
 done
+printf '%s\n' 'ORW_PARTITON=long' 'export ORW_KERNEL=avx2' 'ORW_RESTARTS=100' > jobs/site.conf
+submit
+is "$(printf '%s\n' "$err" | grep -o '[A-Z_]* is no setting')" "ORW_PARTITON is no setting" "a mistyped name in site.conf is warned of"
 echo '[ -z "${SOME_CLUSTER:-}" ] || ORW_TIME=01:00:00; false && ORW_RANKS=1' > jobs/site.conf
 saved "that says nothing has the defaults"
 astray() { # astray LINE PATTERN
@@ -162,6 +167,7 @@ astray() { # astray LINE PATTERN
 astray 'ORW_TIME = 01:00:00' "ORW_TIME: command not found; expected NAME=VALUE"
 astray 'ORW_TIME=“01:00:00”' "typographic quotes"
 astray 'ORW_TIME="01:00:00' "unexpected EOF"
+astray 'ORW_SBATCH=—qos=long' "a typographic dash"
 astray 'ORW_TIME=$NOT_SET' "NOT_SET: unbound variable"
 if command -v git > /dev/null && [ -e "$ORW_ROOT/.git" ]; then
     cd "$ORW_ROOT" || exit 2
