@@ -15,7 +15,7 @@ CPPFLAGS := -Iinclude -I$(BUILD)/include -D_GNU_SOURCE $(shell $(PKG) --cflags $
 CFLAGS   := -std=gnu11 -O2 -g -fno-math-errno -fno-trapping-math -ffp-contract=off \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one.
-LDLIBS   := $(filter-out -lgslcblas,$(shell $(PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(call HDF5,--libs) -linih -ldl -lm
+LDLIBS   := $(filter-out -lgslcblas,$(shell $(PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(call HDF5,--libs) -linih -ldl -lpthread -lm
 KERNEL_OPTIMISE := -O3
 ifneq ($(SANITIZE)$(FUZZER),)
 CFLAGS   += -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
