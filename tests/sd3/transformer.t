@@ -36,6 +36,21 @@ their loads back sd35/f32.safetensors -- compare sd3-ours.safetensors sd3-conver
 report $? "diffusers loads what is exported and computes the same; Stability's names mean the tensors that its own conversions make"
 run "$orw" info one.h5
 like "$out" "dual_attention_layers *0,1$" "the second attention is found"
+for prefix in model.diffusion_model. module. ''; do
+    "$python" - "$prefix" << 'PYTHON'
+import json, struct, sys
+content = open("sd35-one.safetensors", "rb").read()
+start = 8 + struct.unpack("<Q", content[:8])[0]
+header = {name.replace("model.diffusion_model.", sys.argv[1]): t for name, t in json.loads(content[8:start]).items()}
+end = len(content) - start
+header["text_encoders.t5xxl.eight.weight"] = {"dtype": "F8_E4M3", "shape": [8], "data_offsets": [end, end + 8]}
+text = json.dumps(header).encode()
+open("other.safetensors", "wb").write(struct.pack("<Q", len(text)) + text + content[start:] + bytes(8))
+PYTHON
+    run "$orw" import other.safetensors other.h5 --height 16 --width 16
+    is "$status $("$orw" info other.h5 | grep parameters@xxh64)" "0 $("$orw" info one.h5 | grep parameters@xxh64)" \
+        "the same model behind '$prefix', beside a T5 of eight bits: $err"
+done
 
 # ---- bad input
 
