@@ -5,7 +5,7 @@ needs python3 cc
 for name in experiments examples include data scripts; do ln -s "$ORW_ROOT/$name" "$name"; done
 ln -s "$BUILD" build
 sed -n '/^## Your own reward/,/^## /p' "$ORW_ROOT/README.md" > section
-sed '/^### A pretrained network/,/^## /d' "$ORW_ROOT/docs/rewards.md" > rewards.md # it has a check of its own
+sed '/^## A text as reward/,/^## /d; /^### A pretrained network/,/^## /d' "$ORW_ROOT/docs/rewards.md" > rewards.md # checked by tests/texts/example.t, and below
 for page in section rewards.md; do
     awk '/^```/ { inside = !inside; next } inside && NF' "$page" > commands
     [ "$(wc -l < commands)" -ge 2 ]
