@@ -99,20 +99,6 @@ static bool is_file(const char *path) {
     return stat(path, &about) == 0 && S_ISREG(about.st_mode);
 }
 
-orw_status orw_model_take_values(const char *path, const orw_network *network, float **values) {
-    ORW_CALL(orw_memory_check(orw_network_size(network) * sizeof(float), path));
-    *values = orw_network_values(network);
-    return *values ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
-}
-
-orw_status orw_model_finish(orw_status status, orw_network **network, float **values) {
-    if (status == ORW_OK) return ORW_OK;
-    free(*values);
-    *values = NULL;
-    orw_network_destroy(network);
-    return status;
-}
-
 /* The file in which the base is: the one that was given, else where the adapters' file says or beside it. Anyone can
  * write a name into a file: what is read there is a whole model file with the right digest, or nothing. */
 static orw_status find_base(const orw_source *s, const char *given, char place[ORW_OUTPUT]) {

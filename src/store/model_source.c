@@ -171,3 +171,17 @@ orw_status orw_source_named(const char *path, orw_status status) {
     snprintf(reason, sizeof reason, "%s", orw_error_text());
     return orw_error(status, "%s: %s", path, reason);
 }
+
+orw_status orw_model_take_values(const char *path, const orw_network *network, float **values) {
+    ORW_CALL(orw_memory_check(orw_network_size(network) * sizeof(float), path));
+    *values = orw_network_values(network);
+    return *values ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
+}
+
+orw_status orw_model_finish(orw_status status, orw_network **network, float **values) {
+    if (status == ORW_OK) return ORW_OK;
+    free(*values);
+    *values = NULL;
+    orw_network_destroy(network);
+    return status;
+}
