@@ -19,7 +19,7 @@ unread() {
 export_to() {
     local file=$data/$1 reason
     shift
-    mkdir -p "$(dirname "$file")"
+    [ -d "${file%/*}" ] || mkdir -p "${file%/*}"
     if reason=$("$ORW" export "$@" 2>&1 > "$file.new"); then
         mv "$file.new" "$file"
     else
@@ -65,7 +65,8 @@ draw() {
         printf 'load %s\n' "$load"
     } > "$data/$name.gp"
     is_wanted "$name" || return 0
-    gnuplot_to "$name" "$name.gp" svg svg && gnuplot_to "$name" "$name.gp" png png || return 0
+    gnuplot_to "$name" "$name.gp" svg svg || return 0
+    gnuplot_to "$name" "$name.gp" png png || true
     about "$name" "$title" "$caption" "$claims" "$sources"
     say "drawn $name"
 }
@@ -75,10 +76,19 @@ draw() {
 gnuplot_to() {
     local name=$1 script=$2 format=$3 output=$figures/$1.$4 reason
     shift 4
+    [[ ${lacking-} != *"$format"* ]] || return 1
     mkdir -p "$figures"
     if ! reason=$(cd "$data" && TZ=UTC0 gnuplot -d -e "here='$(quoted "$root/analysis")'; format='$format'; output='$(quoted "$output")'" \
         "$script" 2>&1 > /dev/null && { [ "$format" != svg ] || [ ! -f "$output" ] || "$root/analysis/svg.pl" "$output" "$@" 2>&1; }); then
-        say "not drawn: $name: $(printf '%s' "$reason" | tr -s '\n' ' ')"
+        case $format:$reason in
+            svg:*'ambiguous terminal type'* | *'error while loading shared libraries'*)
+                printf 'figures.sh: gnuplot does not draw SVG, expected one that does: %s\n' "$(grep . <<< "$reason" | tail -n 1)" >&2
+                exit 2 ;;
+            *'ambiguous terminal type'*)
+                lacking="png pdf"
+                say "gnuplot was built without cairo: SVG alone, no PNG or PDF" ;;
+            *) say "not drawn: $name: $(printf '%s' "$reason" | tr -s '\n' ' ')" ;;
+        esac
         rm -f "$output"
         return 1
     fi
@@ -128,15 +138,16 @@ draw_page() {
         printf "columns='%s'\npanels='%s'\nsheets='%s'\nsizes='%s'\ntall=%s\nrows=%s\nunder='%s'\nlines='%s'\nload here.'/page.gp'\n" $columns "$(quoted "$panels")" \
             "$(quoted "${sheets[*]}")" "$sizes" $tall $rows "$(quoted "$under")" "$(quoted "$lines")" > "$data/$name-$columns.gp"
     done
-    gnuplot_to "$name" "$name-2.gp" svg svg "${sheets[@]}" && gnuplot_to "$name" "$name-2.gp" png png && gnuplot_to "$name" "$name-2.gp" pdf pdf \
-        && gnuplot_to "$name-1column" "$name-1.gp" svg svg "${sheets[@]}" && gnuplot_to "$name-1column" "$name-1.gp" pdf pdf || return 0
+    gnuplot_to "$name" "$name-2.gp" svg svg "${sheets[@]}" || return 0
+    gnuplot_to "$name-1column" "$name-1.gp" svg svg "${sheets[@]}" || true
+    { gnuplot_to "$name" "$name-2.gp" png png && gnuplot_to "$name" "$name-2.gp" pdf pdf && gnuplot_to "$name-1column" "$name-1.gp" pdf pdf; } || true
     about "$name" "$title" "$caption" "$claims" "$sources"
     for sheet in "${sheets[@]}"; do printf 'sheet\t%s\n' "$(basename "$sheet" .png)"; done >> "$figures/$name.about"
     say "drawn $name"
 }
 
-# key_rows SCRIPT: lines of a figure's key under a panel: one for each long label, and for two short ones.
-key_rows() { awk -F '"' '/^labels=/ { for (i = 2; i < NF; i += 2) { n++; if (length($i) > 14) long = 1 } } END { printf "%d", long ? n + 1 : n / 2 + 1 }' "$1"; }
+# key_rows SCRIPT: lines of a figure's key under a panel: one for each long label, and for two short ones; more with the paper's points.
+key_rows() { awk -F '"' '/^labels=/ { for (i = 2; i < NF; i += 2) { n++; if (length($i) > 14) long = 1 } } /^paper=.../ { more = 3 } END { printf "%d", more + (long ? n + 1 : n / 2 + 1) }' "$1"; }
 
 # size_of FILE.png: "WIDTH HEIGHT" in pixels; "1 1" of a file that is cut short.
 size_of() { { od -A n -t u4 --endian=big -j 16 -N 8 "$1" 2> /dev/null || true; } | awk '$1 > 0 && $2 > 0 { size = $1 " " $2 } END { printf "%s", size ? size : "1 1" }'; }

@@ -117,14 +117,18 @@ dataset_of_runs() {
 
 # The first evaluation of a run, before any update, is the base model's: mean of a column over runs.
 base_level() { # base_level COLUMN
-    local name file column
-    first_runs | while read -r name; do
-        file=$data/runs/$name/evaluation.tsv
-        [ -f "$file" ] || continue
-        column=$(column_of "$file" "$1")
-        [ -z "$column" ] || awk -v c="$column" '!/^#/ && NF { print $c; exit }' "$file"
-    done | awk '/^[-+]?[0-9.]/ { s += $1; n++ } END { if (n) printf "%.6g", s / n }'
+    first_runs | (cd "$data" && awk -v name="$1" "$read_head"'
+        { file = "runs/" $0 "/evaluation.tsv"; read_head(file)
+            if (name in at && (getline < file) > 0 && $at[name] ~ /^[-+]?[0-9.]/) { s += $at[name]; n++ }
+            close(file) }
+        END { if (n) printf "%.6g", s / n }')
 }
+
+# For awk, which reads the tables of many runs in one process: at[NAME] is the number of a column.
+read_head='function read_head(file, line, names, i) {
+    split("", at)
+    if ((getline line < file) > 0 && sub(/^# */, "", line)) for (i = split(line, names, index(line, "\t") ? "\t" : " "); i; i--) at[names[i]] = i
+}'
 
 # The last value of a column in one run's evaluation.
 last_value() { # last_value RUN COLUMN
@@ -139,7 +143,7 @@ mean_of() { # mean_of FILE COLUMN; of its numbers, as not every awk knows nan
 # draw_bands NAME QUANTITY YLABEL COLUMN TABLE AGAINST XLABEL CLAIMS BASE SETTING...; SETTING: METHOD ALPHA LABEL, | between.
 # `paper`, if set by the caller: a file of the paper's points, x<TAB>y<TAB>label. `resting`: lines ALPHA LEVEL, where theory has it rest.
 draw_bands() {
-    local name=$1 quantity=$2 ylabel=$3 column=$4 table=$5 against=$6 xlabel=$7 claims=$8 base=$9 setting method alpha label
+    local name=$1 quantity=$2 ylabel=$3 column=$4 table=$5 against=$6 xlabel=$7 claims=$8 base=$9 setting method alpha label tables run
     local files='' labels='' styles='' sources='' seeds='' inputs smooth='' note='' these='' kinds='' low high most=0 over level rests=''
     # Rewards of one round are of few samples: their moving mean is drawn. Evaluations are drawn as they are.
     if [ "$table" = metrics ]; then
@@ -151,8 +155,10 @@ draw_bands() {
         IFS='|' read -r method alpha label <<< "$setting"
         mapfile -t inputs < <(runs_of "$method" "$alpha" | run_files)
         [ ${#inputs[@]} -gt 0 ] || continue
+        tables=("${inputs[@]}")
+        [ "$table" != cost ] || mapfile -t tables < <(for run in $(runs_of "$method" "$alpha"); do printf '%s\n' "$data/runs/$run"; done) # scored.pl
         # shellcheck disable=SC2086
-        export_to "$name-$method-alpha$alpha.tsv" --band "$column" --against "$against" --table "$table" $smooth "${inputs[@]}" || continue
+        export_to "$name-$method-alpha$alpha.tsv" --band "$column" --against "$against" --table "$table" $smooth "${tables[@]}" || continue
         files="$files $name-$method-alpha$alpha.tsv"
         labels="$labels \"$label\""
         styles="$styles $(style_of "$method" "$alpha")"
@@ -175,7 +181,7 @@ draw_bands() {
     read -r low high <<< "$(limits_of "$column")"
     if [ "$most" -gt 1 ]; then over="Mean over seeds$note; band: 95 % t interval"; else over="One seed$note: no interval"; fi
     draw "$root/analysis/bands.gp" "$name" "$quantity - $dataset, profile $profile" \
-        "$over. $seeds" "$claims" "$sources" \
+        "$over. $seeds${paper:+. The paper: ${paper_weights-}}" "$claims" "$sources" \
         "xlabel=$xlabel" "ylabel=$ylabel" "files=$files" "labels=$labels" "styles=$styles" "base=$base" "low=${low#-}" "high=${high#-}" \
         "rests=$rests" "paper=${paper:-}"
 }
@@ -183,26 +189,20 @@ draw_bands() {
 # draw_pairs NAME QUANTITY XCOLUMN XLABEL YCOLUMN YLABEL CLAIMS SETTING...: one column of the evaluations against another, a line per run.
 draw_pairs() {
     local name=$1 quantity=$2 xname=$3 xlabel=$4 yname=$5 ylabel=$6 claims=$7
-    local files='' kinds='' labels='' styles='' sources='' kind=0 method alpha label run file x='' y='' has
+    local files='' kinds='' labels='' styles='' sources='' kind=0 method alpha label run columns x='' y='' has
     shift 7
     for setting in "$@"; do
         IFS='|' read -r method alpha label <<< "$setting"
         has=
-        for run in $(runs_of "$method" "$alpha"); do
-            file=$data/runs/$run/evaluation.tsv
-            [ -f "$file" ] && [ -n "$(column_of "$file" "$xname")" ] && [ -n "$(column_of "$file" "$yname")" ] || continue
-            if [ -n "$x" ] && [ "$x $y" != "$(column_of "$file" "$xname") $(column_of "$file" "$yname")" ]; then
-                say "skipped $run in $name: its table has other columns than those of the runs before"
-                continue
-            fi
-            x=$(column_of "$file" "$xname")
-            y=$(column_of "$file" "$yname")
+        while read -r run columns; do
+            x="$x ${columns% *}" y="$y ${columns#* }"
             files="$files runs/$run/evaluation.tsv"
             [ -n "$has" ] || kind=$((kind + 1))
             has=yes
             kinds="$kinds $kind"
-            sources="$sources$(run_file "$run")"$'\n'
-        done
+            sources="$sources$run"$'\n'
+        done < <(runs_of "$method" "$alpha" | (cd "$data" && awk -v x="$xname" -v y="$yname" "$read_head"'
+            { file = "runs/" $0 "/evaluation.tsv"; read_head(file); close(file); if (x in at && y in at) print $0, at[x], at[y] }'))
         [ -z "$has" ] || labels="$labels \"$label\""
         [ -z "$has" ] || styles="$styles $(style_of "$method" "$alpha")"
     done
@@ -211,7 +211,7 @@ draw_pairs() {
         return 0
     fi
     draw "$root/analysis/pairs.gp" "$name" "$quantity - $dataset, profile $profile" \
-        "A line per run, a mark per evaluation, a large one at the end; n = $(wc -w <<< "$files") runs" "$claims" "$sources" \
+        "A line per run, a mark per evaluation, a large one at the end; n = $(wc -w <<< "$files") runs" "$claims" "$(printf %s "$sources" | run_files)" \
         "files=$files" "settings=$kinds" "labels=$labels" "styles=$styles" "xcolumn=$x" "ycolumn=$y" "xlabel=$xlabel" "ylabel=$ylabel"
 }
 

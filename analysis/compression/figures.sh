@@ -44,6 +44,13 @@ seeds_of_runs() {
     printf '%s; %s runs, seeds %s' "$(ends_words)" "$(runs_of orw | grep -c .)" "$(seeds_of orw)"
 }
 
+# What alpha does depends on these. PAPER: not empty where its points are drawn.
+weights_in_words() { # weights_in_words PAPER
+    local weights="raw weights"
+    [[ $(run_provenance configuration) != *'normalise = mean'* ]] || weights="weights of mean 1"
+    printf 'tau = %s, %s%s' "$(run_provenance run.tau)" "$weights" "${1:+; the paper, by its code: tau = 0.5, raw weights, so its alpha is not ours}"
+}
+
 # against_alpha NAME QUANTITY YLABEL CLAIMS BASE LEVEL LEVEL_LABEL PAPER COLUMN|LABEL...
 against_alpha() {
     local name=$1 quantity=$2 ylabel=$3 claims=$4 base=$5 level=$6 level_label=$7 paper=$8 setting file files='' labels='' least=0
@@ -60,7 +67,7 @@ against_alpha() {
         return 0
     fi
     draw "$scripts/alpha.gp" "$name" "$quantity - $dataset, profile $profile" \
-        "At the end of fine-tuning; $(seeds_of_runs)" "$claims" "$(runs_of orw | run_files)" \
+        "At the end of fine-tuning; $(seeds_of_runs); $(weights_in_words "$paper")" "$claims" "$(runs_of orw | run_files)" \
         "ylabel=$ylabel" "files=$files" "labels=$labels" "base=$base" "level=$level" "level_label=$level_label" "paper=$paper" "least=$least"
 }
 
@@ -88,7 +95,7 @@ frontier() {
     at=$(base_level "$x")
     [ -z "$at" ] || base="$at $(base_level "$y")"
     draw "$scripts/frontier.gp" "$name" "$quantity - $dataset, profile $profile" \
-        "At the end of fine-tuning; $(seeds_of_runs)" "$claims" "$(runs_of orw | run_files)" \
+        "At the end of fine-tuning; $(seeds_of_runs); $(weights_in_words "$paper")" "$claims" "$(runs_of orw | run_files)" \
         "xlabel=$xlabel" "ylabel=$ylabel" "table=$name.tsv" "others=$name-others.tsv" "runs=$name-runs.tsv" "base=$base" "data=$images" "paper=$paper"
 }
 
@@ -129,7 +136,7 @@ compression_grids() {
 
 draw_compression() {
     local settings=() own=() every=() dataset update="gradient update" reward="mean reward, -kB as a JPEG file"
-    local sheets=("grid-base|base model") setting drift
+    local sheets=("grid-base|base model") setting drift right=distance_vs_alpha
     list_runs
     if [ -z "$(runs_of orw)" ]; then
         say "skipped compression: no complete run"
@@ -167,18 +174,17 @@ draw_compression() {
     draw_bands distance_vs_update "Distance to the reference" "velocity distance on the path, mean over elements" \
         distance evaluation update "$update" C4 "" "${every[@]}"
     draw_pairs variety_vs_reward "Variety at matched reward" reward_mean "$reward" pairwise_distance "mean pairwise distance" "" "${every[@]}"
-    draw_bands online_vs_offline "Online against offline reward weighting, alpha = 0" "mean reward, evaluation samples" \
-        reward_mean evaluation samples_scored "samples scored by the reward" C7 "$(base_level reward_mean)" \
-        "orw|0|online" "offline|0|offline"
+    draw_online_vs_offline
     draw_pretraining
     compression_grids
     for setting in "${settings[@]}"; do
         setting=${setting#*|}
         sheets+=("grid-alpha${setting%%|*}|${setting#*|}")
     done
+    [ -z "$(paper_frontier)" ] || right=reward_vs_distance # where the two can be compared
     draw_page page-alpha "Compression: reward and distance by alpha - $dataset, profile $profile" \
-        "At the end of fine-tuning, $(ends_words); dashes: base model; sheets: samples of the first seed" "C3 C4 C5" \
-        "reward_vs_alpha distance_vs_alpha" "${sheets[@]}" "grid-offline-alpha0|offline"
+        "At the end of fine-tuning, $(ends_words); $(weights_in_words "$(paper_frontier)"); dashes: base model; sheets: samples of the first seed" "C3 C4 C5" \
+        "reward_vs_alpha $right" "${sheets[@]}" "grid-offline-alpha0|offline"
     draw_health
 }
 draw_compression

@@ -4,18 +4,22 @@
 load here."/common.gp"
 set xlabel xlabel noenhanced
 set ylabel ylabel noenhanced
-set xtics rotate by -30
+if (!exists("panel")) { set xtics rotate by -30 } else { set xtics font ",6" }
 set autoscale noextend
 set offsets graph 0.05, graph 0.05, graph 0.08, graph 0.05
 
 at(text, i) = words(text) < 2 ? NaN : real(word(text, i))
 array one[1]
+small = !exists("panel") ? ",9" : format eq "svg" ? ",7.3" : ",5.5"
+paper_labels = paper eq "" ? "" : ', paper using 1:2:3 with labels offset -0.6,0 right font small noenhanced notitle'
 
-plot table using 2:4 with lines linewidth 1.5 linecolor rgb colour(2) notitle, \
+set errorbars 0
+plot table using 2:4:3:5 with xyerrorbars pointtype 0 linecolor rgb "#B5D5E8" notitle, \
+     table using 2:4 with lines linewidth 1.5 linecolor rgb colour(2) notitle, \
      runs using 1:2 with points pointtype 7 pointsize 0.4 linecolor rgb colour(6) title "runs", \
-     table using 2:4:3:5 with xyerrorbars pointtype 7 pointsize 0.9 linecolor rgb colour(2) title "mean over seeds", \
-     table using 2:4:(sprintf("alpha %g", $1)) with labels offset 0.6,0.7 left font ",9" noenhanced notitle, \
+     table using 2:4 with points pointtype 7 pointsize 0.9 linecolor rgb colour(2) title "mean, by alpha", \
+     table using 2:4:(sprintf("%g", $1)) with labels offset 0.7,-0.2 left textcolor rgb colour(2) font small noenhanced notitle, \
      others using 2:4:3:5 with xyerrorbars pointtype 2 pointsize 0.9 linecolor rgb "#444444" notitle, \
-     others using 2:4:6 with labels offset 0.6,-0.7 left font ",9" noenhanced notitle, \
+     others using 2:4:6 with labels offset 1.6,0 left font small noenhanced notitle, \
      one using (at(base, 1)):(at(base, 2)) with points pointtype 2 pointsize 1.2 linewidth 2 linecolor rgb base_colour title (base eq "" ? "" : "base model"), \
-     one using (at(data, 1)):(at(data, 2)) with points pointtype 3 pointsize 1.2 linewidth 2 linecolor rgb colour(3) title (data eq "" ? "" : "training images") @paper_points
+     one using (at(data, 1)):(at(data, 2)) with points pointtype 3 pointsize 1.2 linewidth 2 linecolor rgb colour(3) title (data eq "" ? "" : "training images") @paper_points @paper_labels

@@ -4,6 +4,7 @@
 #   DATA/methods/curves.tsv       a curve per setting: file, label, number of the method, seeds, name of the method
 #   DATA/methods/NUMBER.tsv       one of them: a row per evaluation, means over seeds with their 95 % t intervals
 #   DATA/methods/ends.tsv         a row per setting: its last evaluation and what it has cost, with intervals; nothing is interpolated
+#   DATA/methods/fallen.txt       the settings that are left out of it
 #   DATA/methods/limits.tsv       where a figure of the curves ends, by axis: LOW:HIGH
 #   DATA/methods/frontiers.tsv    a curve per method: file, label, number of the method, seeds
 #   DATA/methods/METHOD.tsv       one of them: at each reward what the method has there with the setting that gets there at the least
@@ -226,11 +227,17 @@ write_file("$data/methods/curves.tsv", @curves);
 write_file("$data/methods/limits.tsv", [ '# axis', 'limits' ], map { [ $_, limits(grep { defined } @{ $means{$_} || [] }) ] } @AXES);
 
 my @ends = ([ '# method', (map { ($_, "${_}_low", "${_}_high") } @AXES, qw(images wall)), 'alpha' ]);
+my @fallen; # below the base model: they would squeeze the others into a corner
 for my $of (@setting{@order}) {
+    if ($best > $base && (interval(map { $_->{reward}[-1] } @{ $of->{paths} })->{mean} // $base) < $base) {
+        push @fallen, ["$of->{title} (alpha $of->{alpha})"];
+        next;
+    }
     push @ends, [ $number{ $of->{family} }, (map { my $axis = $_; banded(map { $_->{$axis}[-1] } @{ $of->{paths} }) } @AXES),
         (map { my $what = $_; banded(map { $_->{$what} } @{ $of->{costs} }) } qw(images wall)), 0 + $of->{alpha} ];
 }
 write_file("$data/methods/ends.tsv", @ends);
+write_file("$data/methods/fallen.txt", @fallen);
 
 # All of the curves with a margin, but for those that go ten times as far as the middle one: they leave the figure.
 sub limits {

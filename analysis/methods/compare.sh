@@ -45,11 +45,38 @@ drawn_of() {
 frontier_of() {
     local most
     read -r _ most <<< "$(limits_of "$4")"
-    drawn_of frontiers frontier "$1" "$2" "Each method with the setting that is nearest to the base model there" \
+    drawn_of frontiers frontier "$1" "$2" "Each method with the setting that is nearest to the base model there; interpolated between evaluations" \
         "xlabel=mean reward" "ylabel=$(named "$4")" "y=$((2 + 3 * $3))" "xlimits=$(limits_of_axis 0)" "most=$most" "logarithmic=$5"
 }
 
-# What the numbers are of: samples of the first seed of every setting, under the frontiers.
+# ends_of NAME TITLE COLUMN XLABEL LOGARITHMIC: rewards against a column of methods/ends.tsv.
+ends_of() {
+    [ "$(mean_of "$data/methods/ends.tsv" "$3")" != nan ] || return 0
+    draw "$root/analysis/methods/ends.gp" "$1" "$subject: $2 - $(basename "$results"), profile $profile" "$(marks_in_words)" "" \
+        "$(awk -F '\t' '!/^#/ && $5 == "yes" { print $1 }' "$data/runs.tsv" | run_files)" \
+        "labels=$(awk -F '\t' '!/^#/ { print $3 "\t\"" $5 "\"" }' "$data/methods/curves.tsv" | sort -n -u | cut -f 2 | paste -sd ' ')" \
+        "x=$(column_of "$data/methods/ends.tsv" "$3")" "xlabel=$4" "ylabel=mean reward at the end" "logarithmic=$5"
+}
+marks_in_words() {
+    printf 'A mark per setting at its last evaluation, labelled with its alpha; %s' "$(over_seeds curves | sed s/bands/bars/)"
+    awk 'NR <= 4 { printf "%s%s", NR == 1 ? "; below the base model and not shown: " : ", ", $0 } END { if (NR > 4) printf " and %d more", NR - 4 }' "$data/methods/fallen.txt"
+}
+
+# Images scored are an axis where settings differ in them.
+draw_cost() {
+    local images equal=''
+    images=$(sed 1d "$data/methods/ends.tsv" | cut -f "$(column_of "$data/methods/ends.tsv" images)" | sort -u)
+    if [[ $images = *$'\n'* ]]; then
+        ends_of methods_images "reward and images scored" images "images scored by the reward" 1
+    else
+        equal="Every run has scored $images images. "
+    fi
+    ends_of methods_wall_time "reward and wall time" wall "wall time of training, s" 1
+    draw_page page-cost "$subject, by cost: $(basename "$results"), profile $profile" \
+        "$equal$(marks_in_words). Wall time depends on ranks, machine and other work on it" "" "methods_images methods_wall_time"
+}
+
+# What the numbers are of: samples of the first seed of every setting, under their ends.
 draw_compared() {
     local method alpha label sheet sheets=("grid-base|base model")
     while IFS=$'\t' read -r method alpha label; do
@@ -57,8 +84,8 @@ draw_compared() {
         [ -f "$figures/$sheet.png" ] || sheet=grid-$method-alpha$alpha # where orw is one among others
         [[ $method == '#'* ]] || sheets+=("$sheet|${label/alpha /alpha=}")
     done < <(paste <(cut -f 1,2 "$data/methods.tsv") <(cut -f 2 "$data/methods/curves.tsv"))
-    draw_page page-compared "$subject: $(basename "$results"), profile $profile" "Marks: at equal rewards, read off between evaluations. Sheets: samples of the first seed, by method and alpha" "" \
-        "methods_reward_distance methods_reward_diversity" "${sheets[@]}"
+    draw_page page-compared "$subject: $(basename "$results"), profile $profile" "$(marks_in_words). Sheets: samples of the first seed, by method and alpha" "" \
+        "methods_ends methods_ends_diversity" "${sheets[@]}"
 }
 
 draw_methods() {
@@ -75,6 +102,9 @@ draw_methods() {
     frontier_of methods_reward_distance "$subject: distance at equal rewards" 1 distance 1
     frontier_of methods_reward_diversity "$subject: diversity at equal rewards" 2 "$diversity" 0
     [ "$judge" = judge ] || frontier_of methods_judge_reward "$subject: the judge at equal rewards" 3 "$judge" 0 # some have none
+    ends_of methods_ends "reward and distance at the end" distance "$(named distance)" 1
+    ends_of methods_ends_diversity "reward and diversity at the end" diversity "$(named "$diversity")" 0
     draw_compared
+    draw_cost
 }
 draw_methods

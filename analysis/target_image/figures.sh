@@ -35,9 +35,19 @@ draw_digits() {
         "$(runs_of orw | run_files)" "table=digits.tsv" "columns=$((${#alphas[@]} + 2))"
 }
 
-# Sweeps over weight.tau: orw-tauTAU, by TAU; a large one needs weights divided by their mean.
-temperatures_of_runs() { awk -F '\t' '!/^#/ && $5 == "yes" && $2 ~ /^orw-tau[0-9.e+-]+(-normalisemean)?$/ { print $2 }' "$data/runs.tsv" | sort -u | sort -k1.8,1g; }
-tau_of() { local tau=${1#orw-tau}; printf '%s' "${tau%-normalisemean}"; }
+# Settings that override weight.tau, and besides at most weight.normalise, which a large one needs: SETTING TAU NORMALISE, by TAU.
+list_temperatures() {
+    local method
+    for method in $(methods_of_runs | grep '^orw-'); do
+        awk -F '\t' -v method="$method" 'NR == FNR { if (main) shared[$0]; next }
+            $1 == "run.weight.tau" { tau = $2; next } $1 == "run.weight.normalise" { by = $2; next } $1 ~ /^run\.[^.]*\./ && !($0 in shared) { more = 1 }
+            END { if (tau ~ /^[0-9.e+-]+$/ && !more) print method, tau, by }' "main=$(runs_of orw | grep -c .)" \
+            "$data/runs/$(first_runs | head -n 1)/provenance.tsv" "$data/runs/$(runs_of "$method" | head -n 1)/provenance.tsv"
+    done | sort -k2,2g -k1,1
+}
+temperatures_of_runs() { awk 'NF { print $1 }' <<< "$swept"; }
+tau_of() { awk -v method="$1" '$1 == method { print $2 }' <<< "$swept"; }
+is_normalised() { [ "$(awk -v method="$1" '$1 == method { print $3 }' <<< "$swept")" = mean ]; }
 
 # The largest temperature that was run with several alphas, where it is not the main sweep's: where C2 is judged (claims.pm).
 harshest_of_runs() {
@@ -51,15 +61,10 @@ harshest_of_runs() {
 
 # Curves by temperature at alpha = 0, that of the main sweep among them, beside offline: METHOD|ALPHA|LABEL by line.
 by_temperature() {
-    local method all
-    all=" $(temperatures_of_runs | tr '\n' ' ')"
+    local method
     {
         for method in $(temperatures_of_runs); do
-            case $all in
-                *" ${method%-normalisemean} "*" ${method%-normalisemean}-normalisemean "*)
-                    printf '%s|0|tau = %s, weights %s\n' "$method" "$(tau_of "$method")" "$([ "$method" = "${method%-normalisemean}" ] && echo 'as they are' || echo 'of mean 1')" ;;
-                *) printf '%s|0|tau = %s\n' "$method" "$(tau_of "$method")" ;;
-            esac
+            printf '%s|0|tau = %s%s\n' "$method" "$(tau_of "$method")" "$(! is_normalised "$method" || echo ', weights of mean 1')"
         done
         printf 'orw|0|tau = %s\n' "$(run_provenance run.tau)"
     } | sort -t = -k2,2g
@@ -69,7 +74,7 @@ by_temperature() {
 # Where loops that learnt every round exactly would come to rest at a temperature TAU, with weights of mean 1: lines ALPHA LEVEL.
 resting_at() { # resting_at METHOD
     local alpha tau
-    case $1 in *-normalisemean) ;; *) return 0 ;; esac
+    is_normalised "$1" || return 0
     tau=$(tau_of "$1" | awk '{ print ($1 > 100 ? 100 : $1) }') # beyond that no other weight counts
     for alpha in $(alphas_of "$1"); do
         [ "$alpha" = 0 ] || awk -v tau="$tau" -v alpha="$alpha" -v from="$(base_level reward_mean)" -v normalise=mean -f "$root/analysis/theory/rest.awk" |
@@ -114,10 +119,11 @@ draw_grids() {
 }
 
 draw_all() {
-    local settings=() temperatures=() harshest=() own=() every=() dataset
+    local settings=() temperatures=() harshest=() own=() every=() dataset swept
     list_runs
     export_runs classifier_a classifier_b
     dataset=$(dataset_of_runs)
+    swept=$(list_temperatures)
     measure_alike
     mapfile -t settings < <(settings_of orw)
     [ -z "$(temperatures_of_runs)" ] || mapfile -t temperatures < <(by_temperature)
@@ -127,11 +133,9 @@ draw_all() {
     local update="gradient update" evaluated="evaluation samples"
     local reward="mean reward, P(even) by classifier A (evaluation seeds)"
 
-    paper=$(paper_rewards) draw_bands reward_vs_update "Reward while fine-tuning" "mean reward, P(even) by classifier A" \
+    paper=$(paper_rewards) paper_weights="raw weights, tau or alpha as labelled" draw_bands reward_vs_update "Reward while fine-tuning" "mean reward, P(even) by classifier A" \
         reward_mean metrics update "$update" C1 "$(base_level reward_mean)" "${own[@]}"
-    draw_bands online_vs_offline "Online against offline reward weighting, alpha = 0" "mean reward, $evaluated" \
-        reward_mean evaluation samples_scored "samples scored by the reward" C7 "$(base_level reward_mean)" \
-        "orw|0|online" "offline|0|offline"
+    draw_online_vs_offline
     draw_bands judge_entropy_vs_update "Variety of digits" "entropy over digits by classifier B, nats" \
         judge_entropy evaluation update "$update" C2 "$(base_level judge_entropy)" "${settings[@]}"
     draw_bands judge_even_vs_update "Even digits by a judge that is not the reward" "even fraction by classifier B" \

@@ -22,6 +22,15 @@ method_label() {
 }
 setting_label() { if [ "$2" = 0 ]; then method_label "$1"; else printf '%s + W2 (alpha %s)' "$(method_label "$1")" "$2"; fi; }
 
+# A colour per method, those of the paper's table first; its alphas differ in dash and mark (common.gp).
+style_of() { # style_of METHOD ALPHA
+    local method alpha
+    [ "$1" != control ] || { printf 102; return; }
+    method=$(awk -v method="$1" '$0 != "control" && !seen[$0]++ { if ($0 == method) print n + 0; n++ }' <<< "$coloured")
+    alpha=$( (echo 0; alphas_of "$1") | uniq | awk -v alpha="$2" '$0 == alpha { print NR - 1 }')
+    printf %d $((121 + method % 6 + 6 * alpha + 12 * (method / 6)))
+}
+
 # What every policy does under prompts that it was not fine-tuned on.
 export_others() {
     local name
@@ -52,8 +61,8 @@ draw_score_variety() {
             labels="$labels \"$(setting_label "$method" "$alpha")\""
             styles="$styles $(style_of "$method" "$alpha")"
             for run in $(runs_of "$method" "$alpha"); do
-                printf '%s\t%s\t%s\t%s\n' "$kind" "$(last_value "$run" "$variance")" "$(last_value "$run" "$reward")" \
-                    "$(last_value "$run" judge_right)" >> "$data/score-variety.tsv"
+                printf '%s\t%s\t%s\t%s\t%s\n' "$kind" "$(last_value "$run" "$variance")" "$(last_value "$run" "$reward")" \
+                    "$(last_value "$run" judge_right)" "$(last_value "$run" distance)" >> "$data/score-variety.tsv"
                 n=$((n + 1))
             done
         done
@@ -63,8 +72,12 @@ draw_score_variety() {
         draw "$scripts/points.gp" "$name" "What a score costs in variety - profile $profile" \
             "At the end of fine-tuning, a point per run, a large one per setting's mean; n = $n runs; $(base_in_words "$column")" C8 "$(all_run_files)" \
             "xlabel=variance of the pixels $where" "ylabel=$label" "table=score-variety.tsv" \
-            "kinds=$kind" "labels=$labels" "styles=$styles" "ycolumn=$number"
+            "kinds=$kind" "labels=$labels" "styles=$styles" xcolumn=2 "ycolumn=$number"
     done
+    draw "$scripts/points.gp" score_vs_distance "What a score costs in distance - profile $profile" \
+        "At the end of fine-tuning, a point per run, a large one per setting's mean; n = $n runs" C8 "$(all_run_files)" \
+        "xlabel=velocity distance to the reference" "ylabel=mean $reward score" "table=score-variety.tsv" \
+        "kinds=$kind" "labels=$labels" "styles=$styles" xcolumn=5 ycolumn=3
 }
 
 base_in_words() { printf 'base model: %.2f at a variance of %.3f' "$(base_level "$1")" "$(base_level "$(variance_of_runs)")"; }
@@ -115,7 +128,7 @@ text_grids() {
 prompts_grid() { draw_grid "$1" "$2" "$3 - profile $profile" "$4" "C8 C9" $((8 * columns)) "$columns"; } # prompts_grid NAME SAMPLES TITLE CAPTION
 
 draw_text_image() {
-    local settings=() rewards=() sheets=("grid-base|base model") setting label method alpha reward dataset update="gradient update"
+    local settings=() rewards=() sheets=("grid-base|base model") setting label method alpha reward dataset coloured update="gradient update"
     list_runs
     if [ -z "$(runs_of orw)" ]; then
         say "skipped text_image: no complete run"
@@ -123,6 +136,7 @@ draw_text_image() {
     fi
     export_runs detector judge dual_encoder preference
     export_others
+    coloured=$(methods_of_table; methods_of_runs | grep '^orw-' || true; methods_of_runs)
     dataset="captioned scenes"
     reward=$(run_provenance run.reward)
     reward=${reward:-alignment}
@@ -153,8 +167,8 @@ draw_text_image() {
         sheets+=("grid-$method-alpha$alpha|$label")
     done
     draw_page page-methods "Text and image: score, variety and what a judge reads - profile $profile" \
-        "Left: a mark per run, a large one per setting; $(base_in_words "$reward"); right: $(bands_words); sheets: a column per prompt, the first seed$(prompts_in_words)" "C8 C9" \
-        "score_vs_variety judge_vs_update" "${sheets[@]}"
+        "At the end, a mark per run, a large one per setting; $(base_in_words judge_right), score $(printf %.2f "$(base_level "$reward")"); sheets: a column per prompt, the first seed$(prompts_in_words)" "C8 C9" \
+        "score_vs_distance right_vs_variety" "${sheets[@]}"
     draw_health
 }
 

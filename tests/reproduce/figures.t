@@ -119,6 +119,18 @@ figures own smoke > /dev/null
 like "$(cat own/figures/finetune/reward_vs_distance.svg)" "awm, alpha = 0.3.*\|nft, alpha = 0" "one's own fine-tuning: curves of whatever method it was"
 is "$(cd own/figures/finetune && echo grid-*.png)" "grid-awm-alpha0.3.png grid-base.png grid-nft-alpha0.png" "and their sheets"
 
+# As on clusters: a gnuplot that lacks terminals.
+lacking() { # lacking PATTERN of formats
+    printf '#!/bin/sh\ncase $3 in *format=?%s*) set -- -e "set terminal absent" ;; esac\nexec %s "$@"\n' "$1" "$(command -v gnuplot)" > tools/gnuplot
+    run env PATH="$PWD/tools:$PATH" "$ORW_ROOT/analysis/figures.sh" own smoke
+}
+lacking p
+is "$status $(grep -c 'without cairo' tap.out)" "0 1" "gnuplot without cairo is named once"
+"$ORW_ROOT/analysis/report.pl" --out own --profile smoke --published none
+like "$(grep -o '<figure id="[a-z_-]*' own/report.html)" finetune-reward_vs_update "and the report has its curves"
+lacking svg
+is "$([ "$status" -ne 0 ] && grep -c 'does not draw SVG' tap.err)" 1 "one that draws nothing is an error"
+
 mkdir empty
 like "$(figures empty quick)" "skipped target_image: no results" "an empty folder is skipped with a line"
 for arguments in "" "nowhere quick" "own/finetune quick" "one two three/x four"; do

@@ -71,6 +71,9 @@ curves="files='methods/1.tsv methods/2.tsv methods/3.tsv'; labels='\"a, b\" \"a-
 drawn frontier "$curves; xlimits='0.2:0.9'; y=5; most='1'; logarithmic='1'" "a-k3, b" "the frontiers are drawn, with a key"
 drawn settings "$curves; names='a d'; x='5'; y='2'; xlimits='0:0.4'; ylimits='*:*'" "k3, b" "and the settings, each in its method's panel"
 
+drawn ends "labels='a b c'; x='5'; logarithmic='1'" 0.3 "and their ends, labelled with alpha"
+is "$(row orw 20 21) $(tail -n 1 data/methods/ends.tsv | cut -f 2,5,14)" "1280|47| $(printf '0.9\t0.4\t1280')" "images scored and wall time; an end is as it was measured"
+
 # Another reward is another question.
 run_of d1 orw-detection 0.3 1 0.4 0.01 2
 printf 'run.reward\tdetection\n' > data/runs/d1/provenance.tsv
