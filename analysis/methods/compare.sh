@@ -66,6 +66,7 @@ marks_in_words() {
 draw_cost() {
     local images equal=''
     images=$(sed 1d "$data/methods/ends.tsv" | cut -f "$(column_of "$data/methods/ends.tsv" images)" | sort -u)
+    [ "$images" != nan ] || return 0
     if [[ $images = *$'\n'* ]]; then
         ends_of methods_images "reward and images scored" images "images scored by the reward" 1
     else
