@@ -50,13 +50,18 @@ mkdir -p "$out/figures/data"
 cores=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc 2> /dev/null || echo 1)
 at_work=0
 status=0
-for scripts in "$root"/analysis/*/; do
-    scripts=${scripts%/}
-    [ -f "$scripts/figures.sh" ] || continue
-    [ -z "$wanted" ] || [ "${wanted%%/*}" = "$(basename "$scripts")" ] || continue
-    results=$out/$(basename "$scripts")
-    figures=$out/figures/$(basename "$scripts")
-    data=$out/figures/data/$(basename "$scripts")
+for found in "$root"/analysis/*/figures.sh "$out"/*/experiment.tsv; do
+    scripts=${found%/*}
+    experiment=${scripts##*/}
+    [[ -f $found && $experiment =~ ^[a-z][a-z0-9_-]*$ ]] || continue
+    if [[ $found = *.tsv ]]; then # a user's own
+        [[ ! -f $root/analysis/$experiment/figures.sh && $experiment != data ]] || continue
+        scripts=$root/analysis/finetune
+    fi
+    [ -z "$wanted" ] || [ "${wanted%%/*}" = "$experiment" ] || continue
+    results=$out/$experiment
+    figures=$out/figures/$experiment
+    data=$out/figures/data/$experiment
     [ "${wanted#*/}" ] || rm -rf "$figures" "$data" # and nothing that others keep beside them
     if [ -d "$results" ]; then
         # Experiments side by side, as many as there are cores.
@@ -67,7 +72,7 @@ for scripts in "$root"/analysis/*/; do
         draw_experiment &
         at_work=$((at_work + 1))
     else
-        say "skipped $(basename "$scripts"): no results in $out"
+        say "skipped $experiment: no results in $out"
     fi
 done
 while [ $at_work -gt 0 ]; do

@@ -86,7 +86,7 @@ sub judged {
 
 # The experiments that are sweeps of runs, as far as they were run: where their tables are, their verdicts, what their runs share.
 sub sweeps {
-    my @all = experiments();
+    my @all = experiments($out);
     my @run = grep { -d "$out/figures/data/$_->{name}" } @all;
     @run = ($all[0]) unless @run;
     my $there = $published eq 'none' ? undef : published_tables("$published/$profile");
@@ -315,15 +315,21 @@ sub risen_alone {
     return @html;
 }
 
+sub table_of_checks {
+    return table([ 'check', 'value', 'interval', 'n', '', '' ],
+        map { [ $_->{what}, show($_->{ours}), range($_), $_->{n}, verdict($_->{verdict}), $_->{reason} ] } @_);
+}
+
 # One experiment: its claims, its page, and folded what stands beside.
 sub section_sweep {
     my ($sweep) = @_;
     my @html = element('h2', "$sweep->{title} - $sweep->{dataset}");
-    push @html, claim_lines($sweep);
+    push @html, map { element('p', $_) } @{ $sweep->{page} || [] };
+    my @own = $sweep->{own_claims} ? $sweep->{own_claims}->($sweep->{data}) : ();
+    push @html, @own ? table_of_checks(@own) : (), claim_lines($sweep);
     push @html, $drawn->of_sweep($sweep);
     my @checks = @{ $sweep->{judged}{checks} };
-    push @html, unfold('Beside the claims: ' . @checks . ' checks', element('p class=quiet', $sweep->{beside}), table([ 'check', 'value', 'interval', 'n', '', '' ],
-        map { [ $_->{what}, show($_->{ours}), range($_), $_->{n}, verdict($_->{verdict}), $_->{reason} ] } @checks)) if @checks;
+    push @html, unfold('Beside the claims: ' . @checks . ' checks', element('p class=quiet', $sweep->{beside}), table_of_checks(@checks)) if @checks;
     push @html, section_base($sweep);
     push @html, unfold('What was run', run_of_sweep($sweep));
     return @html;

@@ -1,12 +1,12 @@
 #!/usr/bin/env perl
 # runs.pl ORW FOLDER - the runs in FOLDER that have a run file, as a table; complete is one that has its final policy, or that was published: its
 # tables stand in the run file's place (scripts/beside-published.sh). What a run is, `ORW export --provenance` tells. On stderr a line for each folder that holds none, and for each run that was made with other settings than the
-# others of its method: a mean over both would be of neither. Those moved aside (NAME.replaced-N) and the base model's are passed over.
+# others, beyond what its group sets: no figure could show both. Those moved aside (NAME.replaced-N) and the base model's are passed over.
 use strict;
 use warnings;
 use FindBin;
 use lib "$FindBin::Bin/perl";
-use Orw::Runs qw(is_folder run_of settings_of changes_of odd_ones);
+use Orw::Runs qw(is_folder run_of conditions_of odd_ones);
 use Orw::Text qw(quoted);
 
 die "usage: runs.pl ORW FOLDER\n" unless @ARGV == 2;
@@ -22,7 +22,7 @@ sub provenance {
     }
     chomp(my @lines = <$said>);
     return (undef, $lines[-1] // "$orw failed") unless close $said;
-    return ({ map { /\A([^\t]*)\t(.*)\z/s ? ($1, $2) : () } @lines }, undef);
+    return ({ map { s/\\n/\n/gr =~ /\A([^\t]*)\t(.*)\z/s } @lines }, undef);
 }
 
 my (@runs, %odd);
@@ -34,14 +34,7 @@ for my $name (sort readdir $listing) {
     my ($about, $why, $run) = is_folder($name) ? provenance("$folder/$name" . ($published ? '' : '/run.h5')) : (undef, $Orw::Runs::EXPECTED_FOLDER);
     $run = run_of($name, @$about{qw(run.setting run.alpha run.seed)}) if $about;
     if ($run) {
-        my ($configuration, $changes) = map { ($_ // '') =~ s/\\n/\n/gr } @$about{qw(configuration changes)};
-        my $method = $run->{method} =~ s/-.*//r;
-        my $settings = settings_of($configuration, $method);
-        $settings->{'changes under way'} = changes_of($changes, $settings, $method);
-        $settings->{$_} = $about->{$_} for grep { defined $about->{$_} } 'data.train', 'run.from';
-        # What is only watched is no other reward.
-        $settings->{'run.from'} =~ s/(?:\A|(?<=\\n))evaluate\.rewards = (?:(?!\\n).)*\\n// if defined $settings->{'run.from'};
-        push @runs, { %$run, settings => $settings, called => $about->{'run.name'}, complete => $published || -f "$folder/$name/policy.h5" ? 'yes' : 'no' };
+        push @runs, { %$run, %{ conditions_of($about) }, called => $about->{'run.name'}, complete => $published || -f "$folder/$name/policy.h5" ? 'yes' : 'no' };
     } else {
         print STDERR 'skipped run ' . quoted($name) . ': ' . ($why // $Orw::Runs::EXPECTED) . "\n";
     }
@@ -55,9 +48,11 @@ for my $run (sort { $b->{complete} cmp $a->{complete} || ($b->{called} eq $b->{n
     $odd{ $run->{name} } = 1;
 }
 @runs = grep { !$odd{ $_->{name} } } @runs;
-for my $run (odd_ones(grep { $_->{complete} eq 'yes' } @runs)) {
+my ($shown) = -f "$folder/base/run.h5" ? provenance("$folder/base/run.h5") : ();
+my ($base) = ($shown->{'run.from'} // '') =~ /^base = (.*)/m;
+for my $run (odd_ones($base, grep { $_->{complete} eq 'yes' } @runs)) {
     my @keys = @{ $run->{differs} };
-    print STDERR 'skipped run ' . quoted($run->{name}) . ": made with other settings than the others of $run->{method}: "
+    print STDERR 'skipped run ' . quoted($run->{name}) . ": made with other settings than the others: "
         . join(', ', @keys > 4 ? (@keys[ 0 .. 3 ], '...') : @keys) . "\n";
     $odd{ $run->{name} } = 1;
 }

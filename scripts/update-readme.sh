@@ -6,7 +6,7 @@ export LC_ALL=C
 unset CDPATH
 cd "$(dirname "$0")/.."
 build=${BUILD:-build}
-first=target_image # whose keys stand in full; of the others what they have besides, or with another default
+first=finetune # whose keys stand in full; of the others what they have besides, or with another default
 
 fail() {
     echo "update-readme.sh: $1" >&2
@@ -22,7 +22,27 @@ trap 'rm -rf "$scratch"' EXIT
 table() { # table EXPERIMENT: its rows in a file, with a head of two lines
     program=$build/bin/$1
     [ -x "$program" ] || fail "$program: missing, expected it built (make build)"
-    "$program" --markdown > "$scratch/$1" || fail "$program --markdown failed"
+    "$program" --markdown > "$scratch/all" || fail "$program --markdown failed"
+    grep -E "^\| .($helpers)\." "$scratch/all" >> "$scratch/helpers" || true
+    grep -v -E "^\| .($helpers|run|sweep|also|variants)\." "$scratch/all" > "$scratch/$1"
+}
+# The keys that classifiers and readers share, once, with a column of defaults for each network.
+helpers='classifier_a|classifier_b|class_encoder|dual_encoder|detector|preference|judge'
+helpers_table() {
+    awk -F ' [|] ' -v helpers="$helpers" '
+        { gsub(/[|` ]/, "", $1); name = $1; sub(/^[^.]*[.]/, "", name); preset[$1] = $3 }
+        !(name in meaning) { names[++count] = name; meaning[name] = $2 ($4 == "" ? "" : ", " $4) " | " $5 }
+        END {
+            networks = split(helpers, network, "|")
+            printf "| key"
+            for (i = 1; i <= networks; i++) { printf " | `%s`", network[i]; rule = rule " --- |" }
+            print " | type | meaning |\n| --- | --- | --- |" rule
+            for (k = 1; k <= count; k++) {
+                printf "| `%s`", names[k]
+                for (i = 1; i <= networks; i++) printf " | %s", ((network[i] "." names[k]) in preset) ? preset[network[i] "." names[k]] : "-"
+                print " | " meaning[names[k]]
+            }
+        }' "$scratch/helpers"
 }
 page() {
     table "$first"
@@ -30,7 +50,8 @@ page() {
     printf '<!-- written by scripts/update-readme.sh from what the programs declare: do not edit -->\n\n'
     printf 'INI files (`[section]`, `name = value`), overridden by `--set section.name=value`. Unknown keys are refused. `PROGRAM --help` prints\n'
     printf 'the keys of one program, `PROGRAM CONF --print-config` their values, `--identities` what each of them decides.\n\n'
-    printf '## target_image, and what the other experiments share with it\n\n'
+    printf 'Sections `[run.NAME]` say which runs there are; [start.md](start.md#groups-of-runs) explains them and the older `sweep.*`.\n\n'
+    printf '## finetune and your own experiments; the others share most of these\n\n'
     cat "$scratch/$first"
     for main in experiments/*/main.c; do
         experiment=$(basename "$(dirname "$main")")
@@ -40,6 +61,9 @@ page() {
         sed 2q "$scratch/$experiment"
         sed 1,2d "$scratch/$experiment" | grep -vxFf "$scratch/$first" || true
     done
+    printf '\n## Classifiers and readers\n\n'
+    printf 'Small networks that give rewards or judge samples. Each has a section of its name with these keys; a dash marks a key that it lacks.\n\n'
+    helpers_table
 }
 page > "$scratch/page"
 if cmp -s "$scratch/page" docs/keys.md; then exit 0; fi

@@ -6,7 +6,7 @@ use strict;
 use warnings;
 use Orw::Runs qw(listed_runs);
 use Orw::Tables qw(interval);
-use Orw::Verdicts qw(load ends starts gain check above_zero);
+use Orw::Verdicts qw(load ends starts gain check above_zero beyond holds values_of);
 
 our $SPREAD_LEFT = 0.5; # of the base model's variance of pixels; below it all samples may be alike
 
@@ -14,20 +14,45 @@ our $SPREAD_LEFT = 0.5; # of the base model's variance of pixels; below it all s
 sub judge {
     my ($data) = @_;
     return { rows => [], checks => [] } unless listed_runs($data);
-    my $orw = load($data)->{orw} || {};
-    return { rows => [], checks => [ map { checks($orw->{$_}, $_) } sort { $a <=> $b } keys %$orw ] };
+    return { rows => [], checks => [ map { checks(@$_) } settings($data) ] };
+}
+
+# [runs by seed, words] of every setting and alpha.
+sub settings {
+    my $runs = load($_[0]);
+    return map {
+        my ($of, $words) = ($runs->{$_}, $_ eq 'orw' ? '' : "$_, ");
+        map { [ $of->{$_}, "${words}alpha=$_" ] } sort { $a <=> $b } keys %$of;
+    } sort keys %$runs;
+}
+
+# own(DATA, CLAIM...): experiment.claims, "reward_mean rises" or "blank below 0.1", as checks of every setting.
+sub own {
+    my ($data, @claims) = @_;
+    my @settings = listed_runs($data) ? settings($data) : ();
+    my @checks;
+    for my $claim (@claims) {
+        my ($column, $verb, $bound) = $claim =~ /\A(\w+) +(rises|falls|above|below) *([-+.\deE]*)\z/ or next;
+        my $sign = $verb =~ /rises|above/ ? 1 : -1;
+        for my $setting (@settings) {
+            my $values = length $bound ? values_of(ends($setting->[0], $column)) : gain($setting->[0], $column);
+            my ($verdict, $reason) = beyond($values, $sign, $bound || 0, ($sign > 0 ? 'above ' : 'below ') . ($bound || 0), 1);
+            push @checks, check("$claim: $setting->[1]", $values, holds($verdict), @$values ? $reason : "the evaluations have no number in a column $column");
+        }
+    }
+    return @checks;
 }
 
 sub checks {
-    my ($of, $alpha) = @_;
+    my ($of, $setting) = @_;
     my $rise = gain($of, 'reward_mean');
     my ($verdict, $reason) = above_zero($rise);
     my ($end, $start) = map { $_->($of, 'pairwise_variance') } \&ends, \&starts;
     my @share = map { $end->{$_} / $start->{$_} } grep { defined $end->{$_} && $start->{$_} } sort keys %$end;
     my $mean = interval(@share)->{mean};
-    return (check("reward: rise over the base model, paired by seed, alpha=$alpha", $rise,
+    return (check("reward: rise over the base model, paired by seed, $setting", $rise,
             $verdict eq 'reproduced' ? 'plausible' : $verdict eq 'not reproduced' ? 'suspect' : 'unknown', $reason),
-        check("pairwise variance of the pixels at the end, share of the base model's, alpha=$alpha", \@share,
+        check("pairwise variance of the pixels at the end, share of the base model's, $setting", \@share,
             !defined $mean ? 'unknown' : $mean < $SPREAD_LEFT ? 'suspect' : 'plausible', "suspect below $SPREAD_LEFT: all samples may be alike"));
 }
 

@@ -17,11 +17,23 @@ finetune_grids() {
     done
 }
 
+# Of an experiment with a name of its own: a curve for each column that it claims something of, and the figures.sh in its folder. That folder is
+# named by the caller, never by the results: looking at another's results runs no script of theirs.
+draw_own() {
+    local column
+    for column in $(value_of "$results/experiment.tsv" claims | tr , '\n' | awk '$1 ~ /^[a-z][a-z0-9_]*$/ { print $1 }' | sort -u); do
+        case $column in reward_mean | distance | pairwise_variance | sliced_w2_images) continue ;; esac
+        draw_bands "${column}_vs_update" "$column" "$column" "$column" evaluation update "$update" "" "$(base_level "$column")" "${settings[@]}"
+    done
+    # shellcheck disable=SC1091
+    [ -z "${ORW_EXPERIMENT:-}" ] || [ ! -f "$ORW_EXPERIMENT/figures.sh" ] || . "$ORW_EXPERIMENT/figures.sh"
+}
+
 draw_finetune() {
     local settings=() dataset reward update="gradient update"
     list_runs
     if [ -z "$(methods_of_runs)" ]; then
-        say "skipped finetune: no complete run"
+        say "skipped ${results##*/}: no complete run"
         return 0
     fi
     export_runs classifier_a
@@ -41,5 +53,6 @@ draw_finetune() {
         update "$update" "" "$(base_level sliced_w2_images)" "${settings[@]}"
     [ ! -f "$results/base/run.h5" ] || draw_pretraining
     finetune_grids
+    [ ! -f "$results/experiment.tsv" ] || draw_own
 }
 draw_finetune

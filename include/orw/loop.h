@@ -31,6 +31,9 @@ typedef struct orw_finetune_setup {
 } orw_finetune_setup;
 /* Algorithm 1 of the paper: writes run.h5, samples/, policy.h5, checkpoints into the place. Collective. */
 orw_status orw_finetune(const orw_finetune_setup *setup);
+/* Does the key decide how the run of this configuration ends, or how it is judged? Run files list those that do, as
+ * run.decides. */
+bool orw_key_decides_run(const orw_config *config, const char *key);
 
 /* The table "evaluation": the columns of every experiment - round, update, samples_scored, count, reward_mean,
  * reward_sd, pairwise_variance, distance, distance_trajectory, suspect -, the observer's, and those of the rewards: the

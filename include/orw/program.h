@@ -47,6 +47,9 @@ typedef orw_status (*orw_program_body)(orw_program *program);
  * (orw_option_decides); every key must decide one of them or say that it is incidental. Collective. */
 int orw_program_main(int argc, char **argv, const char *name, const char *title, const orw_option *const *options,
                      const char *const *stages, orw_program_body body);
+/* The driver that a configuration file is for: its experiment.driver, else the one that its folder is named after, else
+ * finetune. Not collective. */
+orw_status orw_program_of(const char *path, char driver[64]);
 /* Is stage base, rewards or finetune asked for? A later stage needs the earlier ones, which are read back if they are
  * complete. */
 bool orw_program_stage(const orw_program *program, const char *stage);

@@ -11,6 +11,7 @@ typedef struct command {
 } command;
 
 static const command commands[] = {
+    {"run", orw_cli_experiment, "run the experiment that a configuration file describes"},
     {"reproduce", orw_cli_script, "run the experiments of a profile, draw the figures, write the report"},
     {"submit", orw_cli_script, "the same as a chain of SLURM jobs"},
     {"figures", orw_cli_script, "draw the figures of a folder of results"},

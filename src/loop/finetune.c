@@ -8,6 +8,7 @@ static orw_status one_round(orw_finetune_state *state) {
     ORW_CALL(orw_finetune_draw(state));  /* x1 ~ q_old: every rank its shards */
     ORW_CALL(orw_finetune_score(state)); /* r(x1); where that fails the round can be made again */
     ORW_CALL(orw_finetune_weigh(state)); /* w = F(r) over the global batch */
+    if (state->round == 0) orw_finetune_warn_of_weights(state);
     for (int k = 0; k < state->updates_per_round; k++) ORW_CALL(orw_finetune_update(state)); /* fresh t, x0 */
     orw_finetune_refresh(state);                                                             /* v_old <- v */
     return orw_finetune_record(state);
@@ -34,6 +35,7 @@ static orw_status loop(orw_finetune_state *state) {
     orw_progress progress;
     char note[64], what[256];
     snprintf(what, sizeof what, "%s: round", orw_place_name(state->setup->place));
+    if (state->round == 0) orw_finetune_warn_of_settings(state);
     ORW_CALL(evaluate_in_turn(state));
     orw_progress_begin(&progress, what, (int)state->round, state->rounds);
     while (state->round < state->rounds) {

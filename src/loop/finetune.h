@@ -126,7 +126,9 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
 void orw_finetune_close(orw_finetune_state *state);
 /* A complete run that is no repetition of one with its settings from the start is taken as it is, which this says. */
 void orw_finetune_tell_changes(const orw_place *place);
-void orw_finetune_clock(orw_finetune_state *state, int phase); /* time since the last call belongs to `phase` */
+void orw_finetune_warn_of_settings(const orw_finetune_state *state); /* before the loop */
+void orw_finetune_warn_of_weights(const orw_finetune_state *state);  /* of the first batch */
+void orw_finetune_clock(orw_finetune_state *state, int phase);       /* time since the last call belongs to `phase` */
 /* The steps of a round (paper, Algorithm 1). Collective, but for _refresh. */
 orw_status orw_finetune_draw(orw_finetune_state *state);   /* x1 ~ q_old */
 orw_status orw_finetune_score(orw_finetune_state *state);  /* r(x1) */

@@ -62,35 +62,6 @@ static void tell_of_rate(const orw_finetune_state *state) {
             place->directory, (long long)state->round, state->rounds);
 }
 
-/* Of a run's changes, "at round 12: KEY = 1, now 2; KEY = ..", the first that decides how it ends; NULL: none does.
- * More rounds at a rate that never falls are none. */
-static const char *deciding_change(const orw_config *config, const char *changes) {
-    const bool falls = orw_config_real(config, "finetune.final_share") < 1;
-    for (const char *at = changes; *at; at += strcspn(at, ";\n"), at += *at != 0) {
-        char key[64] = "";
-        if (strncmp(at, "at round ", 9) == 0) at += strcspn(at, ":") + 1;
-        sscanf(at, " %63[^ =;\n]", key);
-        const bool measures = strncmp(key, "evaluate.", 9) == 0 || strcmp(key, "finetune.on_nan") == 0;
-        if (orw_config_has(config, key) && !measures && (falls || strcmp(key, "finetune.rounds") != 0)) return at;
-    }
-    return NULL;
-}
-
-void orw_finetune_tell_changes(const orw_place *place) {
-    orw_dictionary *about = NULL;
-    char path[ORW_PATH];
-    if (orw_comm_rank(place->comm) != 0 || place->extend || place->allow_change) return;
-    if (orw_place_path(place, "policy.h5", path, sizeof path) != ORW_OK || orw_dictionary_create(&about) != ORW_OK)
-        return;
-    const char *changes = orw_run_file_provenance(path, about) == ORW_OK ? orw_dictionary_get(about, "changes") : NULL;
-    const char *found = changes ? deciding_change(place->config, changes) : NULL;
-    if (found)
-        orw_warn("%s: complete, but made with a change under way,%.*s: no repetition of a run that had its settings "
-                 "from the start; move it out of the results to have that made",
-                 place->directory, (int)strcspn(found, ";\n"), found);
-    orw_dictionary_destroy(&about);
-}
-
 static orw_status resume(orw_finetune_state *state) {
     char samples[ORW_PATH];
     orw_behaviour *behaviour = &state->behaviour;

@@ -53,6 +53,14 @@ bool orw_sweep_may_hide(const orw_config *config, const char *method);
 /* Lines of `groups`: the groups of `config` and those that its sweep.* and also.* stand for. */
 orw_status orw_sweep_translate(const orw_config *config, orw_config *groups);
 
+/* ---- own.c */
+
+extern const orw_option orw_own_options[];       /* "experiment.*", which every program has */
+orw_status orw_own_settle(orw_program *program); /* checks them, and fills in name and driver */
+const char *orw_own_name(const orw_program *program);
+/* Of an experiment with a name of its own: experiment.tsv and page.md, the README.md beside its file. Rank 0. */
+orw_status orw_own_write(const orw_program *program, const char *config_path);
+
 /* ---- run.c */
 
 bool orw_is_method(const char *name);

@@ -78,10 +78,22 @@ static orw_status read_arguments(orw_program *program, int argc, char **argv, ar
     return *first ? orw_error(ORW_ERR_INPUT, "%s", first) : status;
 }
 
+static orw_status declare(orw_program *program, const orw_option *const *options) {
+    size_t count = 0;
+    while (options[count]) count++;
+    const orw_option **all = calloc(count + 2, sizeof *all);
+    if (!all) return orw_error(ORW_ERR_SYSTEM, "no memory for a configuration");
+    all[0] = orw_own_options;
+    memcpy(all + 1, options, count * sizeof *all);
+    const orw_status status = orw_config_create(&program->config, all);
+    free(all);
+    return status;
+}
+
 static orw_status configure(orw_program *program, const arguments *found, const orw_option *const *options) {
     if (!*found->output) return orw_error(ORW_ERR_INPUT, "--out: found '', expected a directory");
     if (found->run && !*found->run) return orw_error(ORW_ERR_INPUT, "--run: found '', expected a group or a run");
-    ORW_CALL(orw_config_create(&program->config, options));
+    ORW_CALL(declare(program, options));
     orw_config *config = program->config;
     orw_config_set_alias(config, orw_groups_alias, NULL);
     ORW_CALL(orw_program_check_stages(program));
@@ -89,6 +101,7 @@ static orw_status configure(orw_program *program, const arguments *found, const 
     ORW_CALL(orw_sweep_of_one_run(config));
     for (const char **set = found->sets; *set; set++) ORW_CALL(orw_config_set(config, *set));
     if (found->run) ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "only", found->run, "--run", false}));
+    ORW_CALL(orw_own_settle(program));
     ORW_CALL(orw_sweep_override(config));
     return orw_program_choose_stage(program, program->stage);
 }
@@ -192,10 +205,11 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
                          program->name);
     if (found->list) ORW_CALL(orw_program_choose_stage(program, NULL));
     ORW_CALL(check_early(program));
-    if (snprintf(program->output, ORW_PATH, "%s/%s", found->output, program->name) >= ORW_PATH)
+    if (snprintf(program->output, ORW_PATH, "%s/%s", found->output, orw_own_name(program)) >= ORW_PATH)
         return orw_error(ORW_ERR_INPUT, "--out: the path is too long");
     const bool writes = orw_comm_rank(program->comm) == 0 && !program->only_looks;
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_program_take_output(program) : ORW_OK));
+    ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
     if (found->list) return orw_selection_list(program, body);
     ORW_CALL(body(program));

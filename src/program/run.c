@@ -1,5 +1,5 @@
 /* run.c - what one run is: a name and what it overrides of the program's configuration; what its files say of it. */
-#include <string.h>
+#include <stdlib.h>
 
 #include "frame.h"
 
@@ -95,7 +95,28 @@ void orw_variant_clear(orw_variant *variant) {
     orw_config_destroy(&variant->config);
 }
 
+/* run.decides, keys with blanks between. Before a key, ! says that the run's group sets it; + that it has another value
+ * than runs had before there was such a key. */
+static orw_status tell_deciding(const orw_variant *variant, orw_dictionary *about) {
+    char *identity = orw_config_identity(variant->config, NULL), line[80];
+    orw_status status = identity ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
+    const orw_option *option;
+    for (int i = 0; identity && status == ORW_OK && (option = orw_config_option_at(variant->config, i)); i++) {
+        if (begins_with(option->key, "run.") || !orw_key_decides_run(variant->config, option->key)) continue;
+        snprintf(line, sizeof line, "\n%s = ", option->key);
+        const bool younger = option->stage && begins_with(option->stage, ORW_STAGE_LATER) &&
+                             (strstr(identity, line) || begins_with(identity, line + 1));
+        const char *mark = orw_dictionary_get(variant->override, option->key) ? "!" : younger ? "+" : "";
+        const char *before = orw_dictionary_get(about, "run.decides");
+        status = orw_dictionary_set(about, "run.decides", "%s%s%s%s", before ? before : "", before ? " " : "", mark,
+                                    option->key);
+    }
+    free(identity);
+    return status;
+}
+
 static orw_status describe_variant(const orw_variant *variant, orw_dictionary *about) {
+    ORW_CALL(tell_deciding(variant, about));
     ORW_CALL(orw_dictionary_set(about, "run.name", "%s", variant->name));
     ORW_CALL(orw_dictionary_set(about, "run.setting", "%s", variant->setting));
     for (const orw_option *option = orw_run_options; option->key; option++)

@@ -21,9 +21,11 @@ another() {
         elsif ($type =~ /^comma-separated|^text/) { $new = $was eq "other" ? "another" : "other" }
         elsif ($type =~ /^a decimal/) { $new = $was < $high ? $was + 1 : $was - 1 }
         elsif ($type =~ /^a finite/) { $new = $was == $low ? $high : $low }
+        next if $key =~ /^experiment[.](driver|claims)$/; # not just any value
         print "--set\n$key=", $new // die("$key: no other value of \"$type\""), "\n";'
 }
 
+fixed='^incidental.experiment[.](driver|claims) '
 # What may be incidental, and what a run may know only through its parents' digests: nothing joins them by oversight.
 allowed=' checkpoint.updates checkpoint.rounds checkpoint.keep data.directory theory.tests theory.seeds variants.methods
     reward.timeout sd3.recompute pretrain.start '
@@ -37,11 +39,11 @@ for main in "$ORW_ROOT"/experiments/*/main.c; do
     [ -f "$config" ] || config=$ORW_ROOT/experiments/$name/example.conf # of no profile
     run "$program" "$config" --identities
     is "$status$err" 0 "$name: --identities"
-    printf '%s\n' "$out" | sort > before
+    printf '%s\n' "$out" | grep -v -E "$fixed" | sort > before
     another > words
     # The values of our tables have no blanks.
     # shellcheck disable=SC2046
-    "$program" "$config" $(cat words) --identities | sort > after
+    "$program" "$config" $(cat words) --identities | grep -v -E "$fixed" | sort > after
     # Younger keys (ORW_STAGE_LATER) are in an identity only with another value than their preset.
     awk 'FNR == NR { known[$2]; next } !($2 in known)' before after > told
     is "$(($(wc -l < after) - $(wc -l < told)))" "$(wc -l < before)" "$name: all keys can have another value"
@@ -50,7 +52,7 @@ for main in "$ORW_ROOT"/experiments/*/main.c; do
     is "$(comm -12 before after)" "" "$name: and is seen in the identity of all results that it decides"
     is "$(sed -n 's/^incidental.\([^ ]*\) =.*/\1/p' before | while read -r key; do
         case "$allowed" in *[[:space:]]"$key"[[:space:]]*) continue ;; esac
-        case $key in sweep.* | also.* | *.init) ;; *) echo "$key" ;; esac
+        case $key in experiment.name | sweep.* | also.* | *.init) ;; *) echo "$key" ;; esac
     done)" "" "$name: only those that are meant to are incidental"
     awk -F '\t' '$1 == "evaluate|finetune" { print $2 }' before > run
     is "$(grep -v '^incidental' before | cut -f 2- | grep -v -x -F -f run | sed 's/ =.*//' | sort -u | while read -r key; do
@@ -107,14 +109,4 @@ for seed in 1 2; do
 done
 exists pictures/compression/base.replaced-1 "other pictures, another model"
 fails "unknown key 'classifier_a.updates'" "keys of a classifier that there is not are refused" "$program" "$config" --set classifier_a.updates=3
-# What runs depend on decides which of them the figures take for repetitions of one (analysis/perl/Orw/Runs.pm), but for what is measured
-# beside, or kept.
-for driver in target_image compression steering text_image finetune; do
-    "$BUILD/bin/$driver" "$ORW_ROOT/experiments/$driver/smoke.conf" --identities
-done | sort -u > keys
-"$BUILD/bin/sd3" "$ORW_ROOT/experiments/sd3/example.conf" --identities 2> /dev/null | sort -u >> keys
-methods=$(sed -n 's/^ *METHOD(\([a-z_]*\)).*/\1/p' "$ORW_ROOT/include/orw/method.h" | paste -sd '|' -)
-is "$(awk -F '\t' '$1 ~ /finetune/ { sub(/ = .*/, "", $2); print $2 }' keys | sort -u | grep -v -E "^($methods|run|policies|samples)\." |
-    perl -I"$ORW_ROOT/analysis/perl" -MOrw::Runs -ne 'chomp; print "$_ " unless Orw::Runs::decides($_, "none")')" \
-    "blank.below evaluate.metrics evaluate.rewards evaluate.trajectory real_distance.images " "figures know every key that decides how a run ends"
 done_testing

@@ -1,36 +1,57 @@
-# tutorial.t - every command of docs/tutorial.md, with fewer updates.
+# tutorial.t - every command of docs/start.md, with fewer updates.
 . "$ORW_ROOT/tests/tap.sh"
 needs python3
-page=$ORW_ROOT/docs/tutorial.md
+page=$ORW_ROOT/docs/start.md
 
 # blocks LANGUAGE: the lines of the page's blocks of it, one block a file LANGUAGE.N.
 blocks() {
     awk -v language="$1" '$0 == "```" language { n++; on = 1; next } $0 == "```" { on = 0 } on { print > (language "." n) }' "$page"
 }
-blocks sh
-blocks python
-mkdir build && ln -s "$BUILD/bin" build/bin
-for name in experiments analysis scripts data; do ln -s "$ORW_ROOT/$name" $name; done
-cp python.1 warm.py
-is "$(wc -l < warm.py)" 10 "the reward has ten lines"
-short="--set pretrain.updates=6 --set pretrain.batch=16 --set finetune.batch=16 --set evaluate.count=16 --set solver.steps=2 --set sweep.orw=0.3"
-n=0
-for block in sh.1 sh.2 sh.3 sh.4 sh.5; do
+for language in sh python ini markdown; do blocks $language; done
+mkdir mine mocks
+for program in sbatch squeue sinfo scancel; do printf '#!/bin/sh\n' > mocks/$program; done
+chmod +x mocks/*
+PATH=$BUILD/bin:$PWD/mocks:$PATH
+cp python.1 mine/warm.py
+cp markdown.1 mine/README.md
+sed 's/^updates = .*/updates = 4/; s/^\(batch\|count\) = .*/\1 = 8/; s/^\(rounds\|solver.steps\) = .*/\1 = 2/; s/^alpha = .*/alpha = 0.3/; s/^seed = 1/seed = 1, 2, 3/
+    s/^claims = .*/&, update rises, count below 8, nothing falls/' ini.1 > mine/my.conf
+commands() { # commands BLOCK...
+    sed 's/sprites:1:3000/sprites:1:60/; s/rounds=50/rounds=3/; s/^orw submit .*/& --dry-run/' "$@" > lines
     while IFS= read -r line; do
-        n=$((n + 1))
-        line=$(printf '%s\n' "$line" | sed "s,sprites:1:3000,sprites:1:60,; s,experiments/finetune/quick.conf,& $short --set finetune.rounds=2,;
-            s,--set finetune.rounds=50,--set finetune.rounds=3,")
-        case $line in analysis/*) command -v gnuplot > /dev/null || { skip "gnuplot is not installed"; continue; } ;; esac
-        ORW="$BUILD/bin/orw" sh -c "$line" > line.log 2>&1
-        report $? "line $n: $line" || sed 's/^/# /' line.log
-    done < $block
-done
-exists results/mine/finetune/runs/orw-alpha0.3-seed1.replaced-1 "the shorter runs stay"
+        case $line in 'orw report'*) command -v gnuplot > /dev/null || { skip "gnuplot is not installed"; continue; } ;; esac
+        sh -c "$line" > line.log 2>&1 < /dev/null
+        report $? "$line" || sed 's/^/# /' line.log
+    done < lines
+}
+commands sh.1 sh.2 sh.3 sh.4
+like "$(cat line.log)" "array=1-3 " "a job array has a task for each run"
 is "$(find drawn -name '*.png' | wc -l | tr -d ' ')" 16 "sixteen pictures were drawn"
 if command -v gnuplot > /dev/null; then
-    exists results/mine/figures/finetune/reward_vs_distance.svg "the frontier"
-    like "$(cat results/mine/report.html)" "Your own images and reward" "the report has its part"
+    exists results/mine/figures/warm/reward_vs_distance.svg "the frontier"
+    exists results/mine/figures/warm/blank_vs_update.svg "a curve of what is claimed"
+    for words in '<h2>Warm pictures' 'without making them blank' 'update rises: alpha=0.3.*>holds<' 'count below 8: .*>fails<' 'no number in a column nothing'; do
+        grep -q "$words" results/mine/report.html
+        report $? "the report has: $words"
+    done
 fi
+cat ini.2 >> mine/my.conf
+commands sh.5
+like "$(cat line.log)" '^--run collapse/alpha0.3-seed2$' "a line for each run"
+left_out() { "$ORW_ROOT/analysis/runs.pl" orw results/mine/warm/runs 2>&1 > /dev/null | sed 's/.*: //' | uniq -c | tr -s ' '; }
+is "$(left_out)" "" "runs of several groups stand in one figure"
+commands sh.6
+exists results/mine/warm/runs/orw-alpha0.3-seed1.replaced-1 "the shorter runs stay"
+like "$(left_out)" "^ 3 finetune.rounds$" "longer and shorter runs do not"
+orw run mine/my.conf --out results/mine --run collapse/alpha0-seed1 --set pretrain.updates=5 2> line.log
+like "$(left_out)" "^ 3 its base$" "nor do runs from an earlier base model"
+
+fails "experiment.name: found '../up'" "a name that is a path" orw run mine/my.conf --set experiment.name=../up
+fails "experiment.name: found 'figures'" "a name that is taken" orw run mine/my.conf --set experiment.name=figures
+fails "experiment.claims: found 'count below'" "a claim without its number" orw run mine/my.conf --set "experiment.claims=count rises, count below"
+fails "none.conf" "no such file" orw run --out there none.conf
+cp "$ORW_ROOT/experiments/steering/smoke.conf" copy.conf
+is "$(orw run copy.conf --identities)" "$(steering copy.conf --identities)" "a copy of a profile is run by its driver"
 
 # ---- TorchCFM
 python=${ORW_PYTHON:-$ORW_ROOT/build/oracles/bin/python}
@@ -38,8 +59,7 @@ python=${ORW_PYTHON:-$ORW_ROOT/build/oracles/bin/python}
 if "$python" -c 'import torch, torchcfm, safetensors' 2> /dev/null; then
     OMP_NUM_THREADS=1 "$python" python.2 > torch.log 2>&1
     report $? "the lines of Python: $(tail -n 1 torch.log)"
-    sed "s,experiments/finetune/quick.conf,& $short --set finetune.rounds=1," sh.6 > torch.sh
-    sh -e torch.sh > torch.log 2>&1
+    sh -e sh.7 > torch.log 2>&1
     report $? "and what follows: $(tail -n 1 torch.log)"
 else
     skip "$python has no PyTorch, TorchCFM and safetensors: scripts/oracles.sh installs them"

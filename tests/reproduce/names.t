@@ -79,32 +79,40 @@ settings_file() { # settings_file FOLDER SETTING SEED CONFIGURATION
     sed -i "s,^configuration.*,configuration\t$4," "$1/run.h5"
     touch "$1/policy.h5"
 }
-settings_file mixed/a orw 1 'reward = x\\\\n[finetune]\\\\nrate = 2\\\\nclip = 1'
-settings_file mixed/b orw 2 'reward = x\\\\n[finetune]\\\\nrate = 1\\\\nclip = 1\\\\n[run]\\\\nseed = 2'
-settings_file mixed/c orw 3 'reward = x\\\\n[finetune]\\\\nrate = 1\\\\n[samples]\\\\nevery = 5'
-settings_file mixed/d orw-rate3 1 'reward = x\\\\n[finetune]\\\\nrate = 3'
+settings_file mixed/a orw 1 'reward = x\\n[finetune]\\nrate = 2\\nclip = 1'
+settings_file mixed/b orw 2 'reward = x\\n[finetune]\\nrate = 1\\nclip = 1\\n[run]\\nseed = 2'
+settings_file mixed/c orw 3 'reward = x\\n[finetune]\\nrate = 1\\n[samples]\\nevery = 5'
+settings_file mixed/d orw-rate3 1 'reward = x\\n[finetune]\\nrate = 3'
+printf 'run.finetune.rate\t3\n' >> mixed/d/run.h5
 runs mixed
 is "$(printf '%s\n' "$out" | cut -f 1 | paste -sd ' ')" "# name b c d" "runs with other settings than the others of their method do not count with them"
-is "$err" "skipped run 'a': made with other settings than the others of orw: finetune.rate" "and are said, with the key"
-for name in a b c; do settings_file changed/$name orw 1 'reward = x\\\\n[finetune]\\\\nrate = 1'; done
+is "$err" "skipped run 'a': made with other settings than the others: finetune.rate" "and are said, with the key"
+for name in a b c; do settings_file changed/$name orw 1 'reward = x\\n[finetune]\\nrate = 1'; done
 printf 'changes\tat round 5: finetune.rounds = 5, now 9\\nat round 9: sources = 1, now 2\n' >> changed/a/run.h5
 printf 'changes\tat round 9: finetune.rate = 3, now 1; evaluate.metrics = blank, now\n' >> changed/b/run.h5
 runs changed
 is "$(printf '%s\n' "$out" | cut -f 1 | paste -sd ' ')" "# name a c" "nor does a run whose settings changed under way, but for more rounds or other code"
-is "$err" "skipped run 'b': made with other settings than the others of orw: changes under way" "which is said"
-for name in a b c; do settings_file drawn/$name orw 1 'reward = 2*dark\\\\n[dark]\\\\nbelow = 1'; done
-settings_file drawn/d orw 1 'reward = 2*dark\\\\n[dark]\\\\nbelow = 2'
+is "$err" "skipped run 'b': made with other settings than the others: changes under way" "which is said"
+for name in a b c; do settings_file drawn/$name orw 1 'reward = 2*dark\\n[dark]\\nbelow = 1'; done
+settings_file drawn/d orw 1 'reward = 2*dark\\n[dark]\\nbelow = 2'
 printf 'run.from\tbase = %s\\n\n' 1 >> drawn/a/run.h5
 for name in b c d; do printf 'run.from\tbase = %s\\n\n' 2 >> drawn/$name/run.h5; done
 runs drawn
-is "$err" "skipped run 'a': made with other settings than the others of orw: run.from
-skipped run 'd': made with other settings than the others of orw: dark.below" "nor do runs from another base model, or with another key of the reward's own"
-settings_file what/a raft 1 '[raft]\\\\nkeep = 0.5\\\\n[reward]\\\\ntext = a cat'
-settings_file what/b raft 2 '[raft]\\\\nkeep = 0.25\\\\n[reward]\\\\ntext = a dog'
+is "$err" "skipped run 'a': made with other settings than the others: its base
+skipped run 'd': made with other settings than the others: dark.below" "nor do runs from another base model, or with another key of the reward's own"
+for name in a b; do settings_file younger/$name orw 1 '[finetune]\\nrate = 1'; done
+settings_file younger/c raft 1 '[finetune]\\nrate = 1\\n[new]\\nkey = 2'
+settings_file younger/d sft 1 '[finetune]\\nrate = 2'
+printf 'run.decides\tfinetune.rate +new.key\n' >> younger/c/run.h5
+runs younger
+is "$err" "skipped run 'c': made with other settings than the others: new.key
+skipped run 'd': made with other settings than the others: finetune.rate" "nor runs of other methods, by the keys that their files list"
+settings_file what/a raft 1 '[raft]\\nkeep = 0.5\\n[reward]\\ntext = a cat'
+settings_file what/b raft 2 '[raft]\\nkeep = 0.25\\n[reward]\\ntext = a dog'
 runs what
-is "$err" "skipped run 'b': made with other settings than the others of raft: raft.keep, reward.text" "a method's own keys are among them, and what is asked for"
-settings_file measured/a raft 1 '[dpo]\\\\nclip = 1\\\\n[evaluate]\\\\nmetrics = census'
-settings_file measured/b raft 2 '[dpo]\\\\nclip = 2\\\\n[evaluate]\\\\nmetrics ='
+is "$err" "skipped run 'b': made with other settings than the others: raft.keep, reward.text" "a method's own keys are among them, and what is asked for"
+settings_file measured/a raft 1 '[dpo]\\nclip = 1\\n[evaluate]\\nmetrics = census'
+settings_file measured/b raft 2 '[dpo]\\nclip = 2\\n[evaluate]\\nmetrics ='
 runs measured
 is "$err" "" "another method's, and what else was measured, are not"
 for name in a b; do

@@ -6,6 +6,7 @@ package Orw::Experiments;
 use strict;
 use warnings;
 use Exporter 'import';
+use Orw::Tables qw(read_provenance);
 use compression::claims;
 use finetune::claims;
 use steering::claims;
@@ -54,6 +55,30 @@ my @ALL = (
         figures => [ qw(reward_vs_distance reward_vs_update distance_vs_update pairwise_variance_vs_update sliced_w2_images_vs_update
             pretraining) ] });
 
-sub experiments { return map { +{%$_} } @ALL }
+# A user's own experiment is shown like finetune, under the heading of its page and with the page's paragraphs.
+sub own {
+    my ($out, $name) = @_;
+    my %about = map { @$_ } read_provenance("$out/$name/experiment.tsv");
+    my $page = '';
+    if (-f "$out/$name/page.md" && open my $file, '<', "$out/$name/page.md") { read $file, $page, 1 << 16 }
+    my $title = $page =~ s/\A\s*#+ *(.+)// ? $1 : $name;
+    my @claims = split /\s*,\s*/, $about{claims} // '';
+    my (%seen, $listing);
+    my @drawn = opendir($listing, "$out/figures/$name") ? map { /\A(?!grid-|page-|methods)([\w.-]+)\.about\z/ } sort readdir $listing : ();
+    return { %{ $ALL[-1] }, name => $name, title => $title, figures => [ grep { !$seen{$_}++ } @{ $ALL[-1]{figures} }, @drawn ],
+        page => [ grep { /\S/ } split /\n\s*\n/, $page ],
+        own_claims => sub { finetune::claims::own($_[0], @claims) } };
+}
+
+# Those of the suite and, with OUT, the user's own that have results there.
+sub experiments {
+    my ($out) = @_;
+    my (%built_in, @own);
+    $built_in{ $_->{name} } = 1 for @ALL;
+    if (defined $out && opendir my $listing, $out) {
+        @own = sort grep { /\A[a-z][a-z0-9_-]*\z/ && !$built_in{$_} && -f "$out/$_/experiment.tsv" } readdir $listing;
+    }
+    return (map({ +{%$_} } @ALL), map { own($out, $_) } @own);
+}
 
 1;

@@ -8,7 +8,7 @@ use warnings;
 use Exporter 'import';
 use Orw::Tables qw(read_list read_provenance);
 use Orw::Text qw(quoted warning);
-our @EXPORT_OK = qw(is_folder run_of settings_of changes_of odd_ones listed_runs other_settings data_set provenance_of);
+our @EXPORT_OK = qw(is_folder run_of conditions_of keys_of odd_ones listed_runs other_settings data_set provenance_of);
 
 our $EXPECTED_FOLDER = 'expected a folder named by letters, digits and . _ + -';
 our $EXPECTED = 'expected run.setting, run.alpha and run.seed of a run in its provenance';
@@ -27,57 +27,97 @@ sub run_of {
     return { name => $name, method => $setting, alpha => $alpha, seed => $seed };
 }
 
-# What a run's configuration says, "SECTION.KEY" => value: what decides how it ends and how its images are judged, the own sections of METHOD and
-# of the rewards among it, and not what else is measured of it.
+# A run's file lists the keys that decide it, as run.decides (src/loop/decides.c). These two stand in for the list in files that are older than it:
+# no key is ever added here.
 my $DECIDES = qr/(?:reward\z|(?:reward|advantage|prompts|finetune|weight|behaviour|solver|sampler|evaluate|data|sprites|scenes|base|model|pretrain|lora|sd3|classifier_a|quality|parallel)\.)/;
 my $MEASURED = qr/(?:evaluate\.(?:metrics|rewards|trajectory)|prompts\.others(?:_samples)?|reward\.timeout|data\.directory|(?:model|pretrain|classifier_a)\.log)\z/;
-sub decides { my ($key, $method) = @_; return $key !~ /\A$MEASURED/ && ($key =~ /\A$DECIDES/ || $key =~ /\A\Q$method\E\./) }
 
+# KEY => mark, of the keys that decide a run: ! where its group sets the key, + where older runs had another value, without such a key.
+sub deciding {
+    my ($about, $values) = @_;
+    return map { reverse /\A([!+]?)(.*)/ } split ' ', $about->{'run.decides'} if defined $about->{'run.decides'};
+    my ($method, @labels) = split /-/, $about->{'run.setting'} // '';
+    my %sections = map { $_ => 1 } $method // (), ($values->{reward} // '') =~ /\b[a-z]\w*/g;
+    my %marks = map { $_ => defined $about->{"run.$_"} ? '!' : '' } grep { /\A$DECIDES/ && !/\A$MEASURED/ || /\A(\w+)\./ && $sections{$1} } keys %$values;
+    $marks{reward} = (grep { $_ eq $values->{reward} } @labels) ? '!' : '' if defined $values->{reward};
+    return %marks;
+}
+
+# ({ KEY => value }, { KEY => mark }) of those keys, by a run's provenance.
 sub settings_of {
-    my ($configuration, $method) = @_;
-    my ($section, %of) = ('');
-    for (split /\n/, $configuration // '') {
+    my ($about) = @_;
+    my ($section, %values) = ('');
+    for (split /\n/, $about->{configuration} // '') {
         if (/^\[([\w.]+)\]/) { $section = "$1." }
-        elsif (/^([\w.]+)\s*=\s*(.*)/) { $of{"$section$1"} = $2 }
+        elsif (/^([\w.]+)\s*=\s*(.*)/) { $values{"$section$1"} = $2 }
     }
-    my %asked = map { $_ => 1 } ($of{reward} // '') =~ /\b[a-z]\w*/g;
-    return { map { decides($_, $method) || /\A(\w+)\./ && $asked{$1} ? ($_ => $of{$_}) : () } keys %of };
+    my %marks = deciding($about, \%values);
+    return ({ map { $_ => $values{$_} // '' } keys %marks }, \%marks);
 }
 
 # Of a run's changes ("at round 12: finetune.rate = 1, now 2; ..", a line each) those that decide how it ends: it is no repetition of a run that
 # had its settings from the start. More rounds at a rate that never falls are none.
 sub changes_of {
-    my ($changes, $settings, $method) = @_;
+    my ($changes, $settings) = @_;
     my @told;
     for (split /\n/, $changes // '') {
         my ($when, $what) = /\A([^:]*): (.*)/ or next;
         for my $change (split /; /, $what) {
             my ($key) = $change =~ /\A([\w.]+) = / or next;
-            push @told, "$when: $change" if decides($key, $method) && !($key eq 'finetune.rounds' && ($settings->{'finetune.final_share'} // 1) == 1);
+            push @told, "$when: $change" if (exists $settings->{$key} || $key eq 'finetune.rounds') && !($key eq 'finetune.rounds' && ($settings->{'finetune.final_share'} // 1) == 1);
         }
     }
     return join '; ', @told;
 }
 
-# Of runs with { method, seed, settings }: those that are no repetition of the others of their method, as the settings differ of which all of
-# them speak. The most that agree stay, else the first. Each with { differs }, keys.
+# What has to be equal among the runs of a figure, { conditions => { NAME => value }, younger => [KEY] }: deciding keys, data, the models that a run
+# is made from. What its group sets is an axis of the figure: that, and what few methods read, has to be equal within its setting alone.
+sub conditions_of {
+    my ($about) = @_;
+    my ($of, $marks) = settings_of($about);
+    $of->{'changes under way'} = changes_of($about->{changes}, $of);
+    $of->{'data.train'} = $about->{'data.train'} if defined $about->{'data.train'};
+    my %parents = ($about->{'run.from'} // '') =~ /^(\w+) = (.*)/mg; # evaluate.rewards, with its dot, is only watched
+    $of->{"its $_"} = $parents{$_} for keys %parents;
+    my @own = grep { ($marks->{s/\Aits //r} // '') eq '!' || /\A(?:sampler|advantage)\./ } keys %$of;
+    $of->{"$_|" . ($about->{'run.setting'} // '')} = delete $of->{$_} for @own;
+    return { conditions => $of, younger => [ grep { $marks->{$_} eq '+' } keys %$marks ] };
+}
+
+sub conflicts {
+    my ($ours, $theirs) = @_;
+    return grep { defined $theirs->{$_} && $theirs->{$_} ne $ours->{$_} } keys %$ours;
+}
+
+# Of runs with their conditions, those that cannot stand in a figure with the others, each with { differs }, names. Those made from BASE, the
+# digest of the base model that figures show, stay; among them the most that agree, else the first.
 sub odd_ones {
-    my (@runs) = @_;
-    my (%of, @odd);
-    push @{ $of{ $_->{method} } }, $_ for @runs;
-    for my $method (sort keys %of) {
-        my @all = @{ $of{$method} };
-        my @keys = grep { my $key = $_; !grep { !defined $_->{settings}{$key} } @all } sort keys %{ $all[0]{settings} };
-        my (%alike, @order);
-        for my $run (@all) {
-            my $same = join "\n", map { $run->{settings}{$_} } @keys;
-            push @order, $same unless $alike{$same};
-            push @{ $alike{$same} }, $run;
-        }
-        my ($most, @others) = map { $alike{$_} } sort { @{ $alike{$b} } <=> @{ $alike{$a} } } @order;
-        for my $run (map { @$_ } @others) {
-            push @odd, { %$run, differs => [ grep { $run->{settings}{$_} ne $most->[0]{settings}{$_} } @keys ] };
-        }
+    my ($base, @runs) = @_;
+    my %younger = map { $_ => 1 } map { @{ $_->{younger} } } @runs;
+    my (%alike, @kinds, @families);
+    for my $run (@runs) {
+        my $of = $run->{conditions};
+        $of->{$_} //= 'as before' for grep { !exists $of->{"$_|$run->{method}"} } keys %younger;
+        my $kind = $alike{ join "\n", map { "$_=$of->{$_}" } sort keys %$of } //= [];
+        push @kinds, $kind unless @$kind;
+        push @$kind, $run;
+    }
+    for my $of (map { $_->[0]{conditions} } sort { @$b <=> @$a } @kinds) {
+        my @fitting = grep { !conflicts($of, $_) } @families;
+        @$_{ keys %$of } = values %$of for @fitting;
+        push @families, {%$of} unless @fitting;
+    }
+    my ($most, $best) = (0, {});
+    for my $family (@families) {
+        my $score = defined $base && ($family->{'its base'} // '') eq $base ? @runs : 0;
+        $score += @$_ for grep { !conflicts($_->[0]{conditions}, $family) } @kinds;
+        ($most, $best) = ($score, $family) if $score > $most;
+    }
+    my @odd;
+    for my $run (@runs) {
+        my $of = $run->{conditions};
+        my @differs = sort map { s/\|.*//r } conflicts($of, $best);
+        if (@differs) { push @odd, { %$run, differs => \@differs } } else { @$best{ keys %$of } = values %$of }
     }
     return @odd;
 }
@@ -108,10 +148,13 @@ sub other_settings {
     return sort keys %differs;
 }
 
-sub settings_in {
-    my ($data, $run) = @_;
-    my ($configuration) = map { $_->[1] } grep { $_->[0] eq 'configuration' } provenance_of($data, $run);
-    return settings_of($configuration, $run->{method} =~ s/-.*//r);
+sub settings_in { return (settings_of({ map { @$_ } provenance_of(@_) }))[0] }
+
+# KEY => value of what the runs of a setting have from their group: weight.tau => 10.
+sub keys_of {
+    my ($data, $setting) = @_;
+    my ($run) = grep { $_->{method} eq $setting } listed_runs($data) or return;
+    return map { $_->[0] =~ /\Arun\.(\w+\.\w+)\z/ ? ($1 => $_->[1]) : () } provenance_of($data, $run);
 }
 
 # The name of what was learnt from, by a data.train of the provenance.

@@ -1,0 +1,55 @@
+/* decides.c - which keys decide how a run ends and how it is judged. Runs that differ in one are not compared. */
+#include <string.h>
+
+#include "finetune.h"
+
+/* Keys that only add files or columns, or only keep a run from failing. */
+static bool only_adds(const orw_option *option) {
+    static const char *const starts[] = {"samples.",         "policies.",           "evaluate.metrics",
+                                         "evaluate.rewards", "evaluate.trajectory", "finetune.on_nan"};
+    static const orw_option *const metrics[] = {ORW_METRICS(ORW_METRIC_TABLE)};
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
+        if (strncmp(option->key, starts[i], strlen(starts[i])) == 0) return true;
+    for (size_t i = 0; i < sizeof metrics / sizeof *metrics; i++)
+        for (const orw_option *own = metrics[i]; own->key; own++)
+            if (own == option) return true;
+    return false;
+}
+
+bool orw_key_decides_run(const orw_config *config, const char *key) {
+    const orw_option *option = orw_config_option(config, key);
+    const char *owner = orw_method_of_key(key);
+    const bool adapters = orw_config_has(config, "run.adapters") && orw_config_bool(config, "run.adapters");
+    if (owner && orw_config_has(config, "run.method") && strcmp(owner, orw_config_text(config, "run.method")) != 0)
+        return false;
+    return option && orw_option_decides(option, adapters ? ORW_STAGES_OF_RUN "|lora" : ORW_STAGES_OF_RUN) &&
+           !only_adds(option);
+}
+
+/* Of a run's changes, "at round 12: KEY = 1, now 2; KEY = ..", the first that decides how it ends; NULL: none does.
+ * More rounds at a rate that never falls are none. */
+static const char *deciding_change(const orw_config *config, const char *changes) {
+    const bool falls = orw_config_real(config, "finetune.final_share") < 1;
+    for (const char *at = changes; *at; at += strcspn(at, ";\n"), at += *at != 0) {
+        char key[64] = "";
+        if (strncmp(at, "at round ", 9) == 0) at += strcspn(at, ":") + 1;
+        sscanf(at, " %63[^ =;\n]", key);
+        if (orw_key_decides_run(config, key) && (falls || strcmp(key, "finetune.rounds") != 0)) return at;
+    }
+    return NULL;
+}
+
+void orw_finetune_tell_changes(const orw_place *place) {
+    orw_dictionary *about = NULL;
+    char path[ORW_PATH];
+    if (orw_comm_rank(place->comm) != 0 || place->extend || place->allow_change) return;
+    if (orw_place_path(place, "policy.h5", path, sizeof path) != ORW_OK || orw_dictionary_create(&about) != ORW_OK)
+        return;
+    const char *changes = orw_run_file_provenance(path, about) == ORW_OK ? orw_dictionary_get(about, "changes") : NULL;
+    const char *found = changes ? deciding_change(place->config, changes) : NULL;
+    if (found)
+        orw_warn("%s: complete, but made with a change under way,%.*s: no repetition of a run that had its settings "
+                 "from the start; move it out of the results to have that made",
+                 place->directory, (int)strcspn(found, ";\n"), found);
+    orw_dictionary_destroy(&about);
+}

@@ -1,0 +1,133 @@
+/* warnings.c - settings that will not do what their user expects, said once at the start of a run. */
+#include <math.h>
+#include <string.h>
+
+#include "finetune.h"
+
+/* Of samples first, first + step, ..., the share that will lie where errors of v_old grow, once the loop has come to
+ * rest; more than will, but told from one batch. Drawn from p_ref now, with weights w, they then have the weights
+ * q = a / (W + a - w), W their mean weight and `a` alpha, times W where these weights are divided by their mean
+ * (docs/methods.md); W is what makes the mean of q 1, and it is the root of a falling function. */
+static double growing_share(const orw_method *method, const orw_batch *batch, int first, int step) {
+    const bool divided = step > 1 ? method->normalise == ORW_NORMALISE_PROMPT
+                                  : method->shares || method->normalise != ORW_NORMALISE_NONE;
+    double most = 0, low, high, share = 0;
+    int members = 0;
+    for (int i = first; i < batch->plan.batch; i += step) {
+        most = fmax(most, batch->weight[i]);
+        members += !batch->left_out[i];
+    }
+    low = fmax(0, divided ? most / (1 + method->alpha) : most - method->alpha);
+    high = most;
+    for (int halving = 0; halving < 60; halving++) {
+        const double W = (low + high) / 2, a = divided ? method->alpha * W : method->alpha;
+        double mean = 0;
+        share = 0;
+        for (int i = first; i < batch->plan.batch; i += step) {
+            if (batch->left_out[i]) continue;
+            const double q = a / (W + a - batch->weight[i]) / members;
+            mean += q;
+            if (batch->weight[i] + a < method->control_variate * W) share += q;
+        }
+        *(mean > 1 ? &low : &high) = W;
+    }
+    return share;
+}
+
+/* Every prompt has its own mean weight, if more than one sample. */
+static double growing_everywhere(const orw_method *method, const orw_batch *batch) {
+    const int groups = 2 * batch->groups <= batch->plan.batch ? batch->groups : 1;
+    double share = 0;
+    for (int g = 0; g < groups; g++) share += growing_share(method, batch, g, groups) / groups;
+    return share;
+}
+
+/* Once, before a long run: the limit would do it good. Without alpha the places where errors grow soon have no samples;
+ * advantages have no common weight to speak of. On digits runs strayed with 0.12 of the samples there, one of two
+ * began to with 0.02, and none with 0.008 (experiments/target_image, "Controls"). */
+static void warn_of_growth(const orw_finetune_state *state) {
+    enum { SHORT = 50 }; /* refreshes; digits stray after 50 to 75 */
+    const double few = 0.015;
+    const orw_method *method = state->setup->method;
+    const int every =
+        state->behaviour.refresh > state->updates_per_round ? state->behaviour.refresh : state->updates_per_round;
+    const int64_t refreshes = (int64_t)state->rounds * state->updates_per_round / every;
+    if (!method->online || method->compares || method->group) return;
+    if (method->alpha == 0 || refreshes <= SHORT) return;
+    if (method->control_variate == 0 || method->limit != ORW_LIMIT_NONE) return;
+    const double share = growing_everywhere(method, state->batch);
+    double taken = 0;
+    if (share < few) return;
+    for (int i = 0; i < state->batch->plan.batch; i++)
+        taken += state->batch->common_weight[i] / (double)state->batch->plan.batch;
+    orw_warn("weight.control_variate takes out %.3g, and up to %.0f %% of the samples will stay where weight and alpha "
+             "are less: "
+             "over %lld refreshes the model may stray there; expected weight.control_limit = local, or stable%s",
+             taken, 100 * share, (long long)refreshes,
+             method->normalise == ORW_NORMALISE_NONE ? " and weight.normalise = mean" : "");
+}
+
+/* Of every run: the limit is asked for, and what it limits is not. */
+static void warn_of_limit(const orw_finetune_state *state) {
+    const orw_config *config = state->setup->place->config;
+    if (state->setup->method->limit == ORW_LIMIT_NONE) return;
+    if (orw_config_real(config, "weight.control_variate") == 0)
+        orw_warn("weight.control_limit = %s does nothing: weight.control_variate is 0",
+                 orw_config_text(config, "weight.control_limit"));
+}
+
+/* Methods that look at steps alone take their times from the sampler. */
+static void warn_of_time(const orw_finetune_state *state) {
+    const char *law = orw_config_text(state->setup->place->config, "finetune.time");
+    if (state->setup->method->point != ORW_POINT_STEP || strcmp(law, "uniform") == 0) return;
+    orw_warn("finetune.time = %s does nothing: %s learns from the sampler's steps, at their times", law,
+             state->setup->method->name);
+}
+
+/* A guided field is not the mean of x1 - x0 over the samples that it draws, which both take v_old for. */
+static void warn_of_guidance(const orw_finetune_state *state) {
+    const orw_method *method = state->setup->method;
+    const bool varied = method->control_variate > 0 && !method->compares;
+    if (!(varied || state->batch->log_ratio)) return;
+    if (!orw_field_is_guided(&state->behaviour.field, state->sampler.solver.guidance,
+                             orw_batch_conditions(state->batch, 0)))
+        return;
+    orw_warn("solver.guidance: a guided v is not the flow of its own samples, for which %s takes it: what is learnt is "
+             "another distribution; expected %s, or guidance 1",
+             varied ? "weight.control_variate" : method->name, varied ? "0 there" : "another method");
+}
+
+/* Once: the loss is hardly there, and neither is what is learnt; or it is all there is, and alpha holds nothing. */
+static void warn_of_weights(const orw_finetune_state *state) {
+    const float little = 1e-3f;
+    const double much = 300, more = 10; /* times alpha, and than 1; digits at tau = 3 and alpha = 0.3 have 35, and 10 */
+    const orw_method *method = state->setup->method;
+    const orw_batch *batch = state->batch;
+    double mean = 0;
+    float most = 0;
+    if (method->compares || method->normalise != ORW_NORMALISE_NONE) return;
+    for (int i = 0; i < batch->plan.batch; i++) {
+        most = fmaxf(most, batch->weight[i]);
+        mean += batch->weight[i] / (double)batch->plan.batch;
+    }
+    if (method->alpha > 0 && mean > much * method->alpha && mean > more)
+        orw_warn("round 0: the mean weight exp(%g * reward) is %.3g, beside which alpha = %g holds nothing; expected "
+                 "rewards nearer to 0, or weight.normalise=mean",
+                 method->tau, mean, method->alpha);
+    if (most > 0 && most < little)
+        orw_warn(
+            "round 0: no weight exp(%g * reward) is above %.2g: next to nothing is learnt; expected rewards nearer "
+            "to 0, or weight.normalise=mean",
+            method->tau, (double)most);
+}
+
+void orw_finetune_warn_of_settings(const orw_finetune_state *state) {
+    warn_of_limit(state);
+    warn_of_time(state);
+    warn_of_guidance(state);
+}
+
+void orw_finetune_warn_of_weights(const orw_finetune_state *state) {
+    warn_of_weights(state);
+    warn_of_growth(state);
+}
