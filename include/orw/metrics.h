@@ -60,7 +60,8 @@ orw_status orw_census_of_batch(const orw_model *judge, const orw_comm *comm, orw
     METRIC(blank)                                                                                                      \
     METRIC(census)                                                                                                     \
     METRIC(difference)                                                                                                 \
-    METRIC(real_distance)
+    METRIC(real_distance)                                                                                              \
+    METRIC(dino)
 #define ORW_METRIC_DECLARED(name)                                                                                      \
     extern const orw_metric orw_metric_##name;                                                                         \
     extern const orw_option orw_##name##_options[];
@@ -77,10 +78,17 @@ const char *orw_metric_help(int i); /* one line about it; likewise */
 orw_status orw_metrics_check(const orw_config *config);
 /* Likewise: will an experiment with a judge, or with real images, have what they need? */
 orw_status orw_metrics_check_needs(const orw_config *config, bool judge, bool images);
+/* Likewise: reads the models of metrics, once per node, and refuses what does not fit them. The offer's judge need not
+ * be trained yet. Collective. */
+orw_status orw_metrics_prepare(orw_comm *comm, const orw_metric_offer *offer);
 /* The experiment's own observer (NULL: none), and behind its columns those of evaluate.metrics. Borrows `own` and what
  * is offered. Not collective. */
 typedef struct orw_metrics orw_metrics;
 orw_status orw_metrics_open(const orw_observer *own, const orw_metric_offer *offer, orw_metrics **metrics);
+/* Tells them the shape of samples, which else is that of the test images. They answer with the lines "key = digest" of
+ * their models, for the identity of what they measure; "" without any. */
+enum { ORW_METRICS_IDENTITY = 64 };
+void orw_metrics_complete(orw_metrics *metrics, int height, int width, char identity[ORW_METRICS_IDENTITY]);
 const orw_observer *orw_metrics_observer(const orw_metrics *metrics);
 void orw_metrics_destroy(orw_metrics **metrics);
 

@@ -3,15 +3,21 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 
+#include "judged.h"
 #include "orw/features.h"
+#include "orw/judge.h"
 #include "orw/metric.h"
 #include "rewards.h"
 
+#define ALL_ALIKE "0*brightness"
+
 static const char usage[] =
-    "usage: orw distance SAMPLES.h5... --reward REWARD --dataset NAME --judge MODEL [--model ROLE=FILE]... [--set "
+    "usage: orw distance SAMPLES... --dataset NAME --judge MODEL [--reward REWARD] [--count N] [--model ROLE=FILE]... "
+    "[--set "
     "KEY=VALUE]...\n"
-    "How far samples are from real images, as a classifier sees them; a line per file:\n"
+    "How far samples are from real images, as a judge sees them. SAMPLES: a samples file or a data set; a line each:\n"
     "\n"
     "  reward    mean reward of the samples\n"
     "  frechet   squared Frechet distance to the data set. It rises with every reward that wants other images than "
@@ -27,19 +33,25 @@ static const char usage[] =
     "\n"
     "  --reward REWARD    one that orw info lists, or a sum; images and samples are scored by it now, without "
     "captions\n"
-    "  --judge MODEL      a classifier of such images that was no reward: "
-    "data/models/cifar10-classifier_b.h5\n" ORW_CLI_SCORED_USAGE;
+    "                     (default " ALL_ALIKE ": all score alike, and tilted is frechet)\n"
+    "  --judge MODEL      " ORW_JUDGE_MODEL
+    ", a folder of DINOv2, SigLIP or CLIP, or a classifier of such images that was\n"
+    "                     no reward: cifar10-classifier_b\n"
+    "  --count N          images at most, of the data set and of all SAMPLES, evenly spread (default: "
+    "all)\n" ORW_CLI_SCORED_USAGE;
 
 enum { BATCH = 64 };
 
 typedef struct request {
     orw_cli_scored what;
     const char *judge;
+    int most;
 } request;
 
-/* The data set as the classifier sees it and as the reward scores it. */
+/* The data set as the judge sees it and as the reward scores it. */
 typedef struct real_images {
     orw_model judge;
+    orw_encoder *encoder; /* in its place */
     orw_tape *tape;
     int count, width;
     float *features, *reward; /* [count, width], [count] */
@@ -53,6 +65,7 @@ static void close_images(real_images *real) {
     free(real->reward);
     free(real->weight);
     orw_tape_destroy(&real->tape);
+    orw_encoder_destroy(&real->encoder);
     orw_model_clear(&real->judge);
 }
 
@@ -82,7 +95,7 @@ static orw_status score_images(orw_cli_scorer *scorer, real_images *real) {
         const int batch = real->count - done < BATCH ? real->count - done : BATCH;
         int which[BATCH];
         float each[BATCH * ORW_MOST_REWARDS];
-        for (int i = 0; i < batch; i++) which[i] = done + i;
+        for (int i = 0; i < batch; i++) which[i] = orw_dataset_spread(scorer->data, done + i, real->count);
         ORW_CALL(orw_cli_scorer_score(scorer, which, batch, done, each));
         for (int i = 0; i < batch; i++)
             real->reward[done + i] = orw_rewards_sum(&scorer->rewards, each + i * scorer->rewards.count);
@@ -90,125 +103,155 @@ static orw_status score_images(orw_cli_scorer *scorer, real_images *real) {
     return ORW_OK;
 }
 
-static orw_status open_images(const char *judge, orw_cli_scorer *scorer, real_images *real) {
-    const orw_dataset *data = scorer->data;
-    const size_t count = (size_t)data->count;
-    if (data->count < 2)
-        return orw_error(ORW_ERR_INPUT, "--dataset: %s has %d image, expected 2 or more", data->name, 1);
-    ORW_CALL(load_judge(judge, data, &real->judge));
-    ORW_CALL(orw_tape_create(&real->tape));
-    real->count = data->count;
-    real->width = orw_classifier_width(real->judge.network);
-    real->features = malloc(count * (size_t)real->width * sizeof *real->features);
-    real->reward = malloc(count * sizeof *real->reward);
-    real->weight = malloc(count * sizeof *real->weight);
-    if (!real->features || !real->reward || !real->weight)
-        return orw_error(ORW_ERR_SYSTEM, "no memory for the features of %d images", data->count);
-    ORW_CALL(orw_features_find(&real->judge, real->tape, data, NULL, data->count, real->features));
-    ORW_CALL(orw_gaussian_fit(real->features, NULL, data->count, real->width, &real->all));
-    return score_images(scorer, real);
-}
-
-/* As numbers x[*count, D]. Those that had no reward in their run were left out there, and are grey. */
-static orw_status take_samples(const char *path, const orw_samples *samples, const orw_dataset *data, float **x,
-                               int *count) {
-    const size_t D = (size_t)samples->height * (size_t)samples->width * (size_t)samples->channels;
-    if (samples->height != data->height || samples->width != data->width || samples->channels != data->channels)
-        return orw_error(ORW_ERR_INPUT, "%s: images of %d x %d x %d, but those of %s are %d x %d x %d", path,
-                         samples->height, samples->width, samples->channels, data->name, data->height, data->width,
-                         data->channels);
-    *x = malloc((size_t)samples->count * D * sizeof **x + 1);
-    if (!*x) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d samples", path, samples->count);
-    *count = 0;
-    for (int i = 0; i < samples->count; i++) {
-        if (samples->reward && !isfinite(samples->reward[i])) continue;
-        for (size_t k = 0; k < D; k++)
-            (*x)[(size_t)*count * D + k] = orw_from_pixel(samples->pixels[(size_t)i * D + k]);
-        ++*count;
+static orw_status open_judge(const char *path, const orw_dataset *data, real_images *real) {
+    struct stat about;
+    if (stat(path, &about) == 0 && S_ISDIR(about.st_mode)) {
+        ORW_CALL(orw_encoder_open(NULL, path, ORW_ENCODER_IMAGES, &real->encoder));
+        real->width = orw_encoder_width(real->encoder);
+        return ORW_OK;
     }
-    return ORW_OK;
+    ORW_CALL(load_judge(path, data, &real->judge));
+    real->width = orw_classifier_width(real->judge.network);
+    return orw_tape_create(&real->tape);
 }
 
-/* Their mean reward. Those that get none now leave x, and *count. */
-static orw_status score_samples(const orw_cli_scorer *scorer, const char *path, size_t D, float *x, int *count,
+/* (*features)[count, width] of `count` images, evenly spread; the caller frees them. */
+static orw_status find_features(const real_images *real, const orw_dataset *images, int count, float **features) {
+    if (real->encoder) return orw_judge_vectors(NULL, real->encoder, images, count, features);
+    int *which = calloc((size_t)count, sizeof *which);
+    *features = malloc((size_t)count * (size_t)real->width * sizeof **features);
+    for (int i = 0; which && i < count; i++) which[i] = orw_dataset_spread(images, i, count);
+    const orw_status status = which && *features
+                                  ? orw_features_find(&real->judge, real->tape, images, which, count, *features)
+                                  : orw_error(ORW_ERR_SYSTEM, "no memory for the features of %d images", count);
+    free(which);
+    return status;
+}
+
+static orw_status look_at_images(orw_cli_scorer *scorer, int most, real_images *real) {
+    real->count = orw_cli_judged_count(scorer->data, most);
+    real->reward = malloc((size_t)real->count * sizeof *real->reward);
+    real->weight = malloc((size_t)real->count * sizeof *real->weight);
+    if (!real->reward || !real->weight)
+        return orw_error(ORW_ERR_SYSTEM, "no memory for the rewards of %d images", real->count);
+    ORW_CALL(score_images(scorer, real));
+    ORW_CALL(find_features(real, scorer->data, real->count, &real->features));
+    return orw_gaussian_fit(real->features, NULL, real->count, real->width, &real->all);
+}
+
+/* The caller destroys them, after a failure too. */
+static orw_status read_samples(const orw_cli_scorer *scorer, const char *path, orw_dataset **samples) {
+    orw_dataset_options options;
+    orw_dataset_configure(scorer->config, &options);
+    ORW_CALL(orw_cli_judged_read(path, &options, samples));
+    const orw_dataset *found = *samples, *data = scorer->data;
+    if (found->height == data->height && found->width == data->width && found->channels == data->channels)
+        return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: images of %d x %d x %d, but those of %s are %d x %d x %d", path, found->height,
+                     found->width, found->channels, data->name, data->height, data->width, data->channels);
+}
+
+/* Scores `count` samples, evenly spread. `scored` borrows their pixels, in which those that get a reward move to the
+ * front; *mean is theirs. */
+static orw_status score_samples(const orw_cli_scorer *scorer, orw_dataset *samples, int count, orw_dataset *scored,
                                 double *mean) {
     const orw_rewards *rewards = &scorer->rewards;
-    const int all = *count;
-    *count = 0;
-    *mean = 0;
-    for (int done = 0; done < all; done += BATCH) {
-        float each[BATCH * ORW_MOST_REWARDS];
-        const int batch = all - done < BATCH ? all - done : BATCH;
-        const orw_scored samples = {.count = batch, .first = done, .x = x + (size_t)done * D};
-        ORW_CALL(orw_rewards_score(rewards, rewards->count, scorer->tape, &samples, each));
-        for (int i = 0; i < batch; i++) {
+    const size_t D = (size_t)samples->height * (size_t)samples->width * (size_t)samples->channels;
+    float *x = malloc(BATCH * D * sizeof *x), each[BATCH * ORW_MOST_REWARDS];
+    orw_status status = x ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", BATCH);
+    double sum = 0;
+    *scored = *samples;
+    scored->count = 0;
+    for (int done = 0; done < count && status == ORW_OK; done += BATCH) {
+        const orw_scored batch = {.count = count - done < BATCH ? count - done : BATCH, .first = done, .x = x};
+        for (int i = 0; i < batch.count; i++)
+            orw_dataset_image(samples, orw_dataset_spread(samples, done + i, count), false, x + (size_t)i * D);
+        status = orw_rewards_score(rewards, rewards->count, scorer->tape, &batch, each);
+        for (int i = 0; i < batch.count && status == ORW_OK; i++) {
             const float reward = orw_rewards_sum(rewards, each + i * rewards->count);
             if (!isfinite(reward)) continue;
-            memmove(x + (size_t)*count * D, x + (size_t)(done + i) * D, D * sizeof *x);
-            *mean += reward;
-            ++*count;
+            memmove(scored->pixels + (size_t)scored->count++ * D,
+                    samples->pixels + (size_t)orw_dataset_spread(samples, done + i, count) * D, D);
+            sum += reward;
         }
     }
-    *mean /= *count;
-    return *count >= 2 ? ORW_OK
-                       : orw_error(ORW_ERR_INPUT, "%s: %d samples with a reward, expected 2 or more", path, *count);
+    *mean = sum / scored->count;
+    free(x);
+    return status;
 }
 
 /* Distances of samples whose rewards have this mean; NaN, and no images, where real ones have none such. */
-static orw_status compare(real_images *real, const char *path, int count, size_t D, const float *x, double mean) {
-    orw_gaussian *tilted = NULL;
-    double lambda = NAN, apart[2] = {NAN, NAN};
+static orw_status compare(real_images *real, const char *path, const orw_dataset *samples, double mean) {
+    orw_gaussian *tilted = NULL, *drawn = NULL;
+    float *features = NULL;
+    double lambda = NAN, to_all = NAN, to_tilted = NAN;
     orw_status status = ORW_OK;
+    if (samples->count < 2)
+        return orw_error(ORW_ERR_INPUT, "%s: %d samples with a reward, expected 2 or more", path, samples->count);
     if (orw_tilt(real->reward, real->count, mean, real->weight, &lambda))
         status = orw_gaussian_fit(real->features, real->weight, real->count, real->width, &tilted);
     if (status == ORW_ERR_INPUT) status = ORW_OK; /* one image is all that is left */
-    const orw_gaussian *const clouds[] = {real->all, tilted};
+    if (status == ORW_OK) status = find_features(real, samples, samples->count, &features);
+    if (status == ORW_OK) status = orw_gaussian_fit(features, NULL, samples->count, real->width, &drawn);
+    if (status == ORW_OK) status = orw_frechet_squared(drawn, real->all, &to_all);
+    if (status == ORW_OK && tilted) status = orw_frechet_squared(drawn, tilted, &to_tilted);
     if (status == ORW_OK)
-        status = orw_frechet_to_images(&real->judge, real->tape, count, D, x, tilted ? 2 : 1, clouds, apart);
-    if (status == ORW_OK)
-        printf("%s\t%d\t%.9g\t%.9g\t%.9g\t%.9g\t%d\n", path, count, mean, apart[0], apart[1], lambda,
+        printf("%s\t%d\t%.9g\t%.9g\t%.9g\t%.9g\t%d\n", path, samples->count, mean, to_all, to_tilted, lambda,
                tilted ? tilted->count : 0);
+    free(features);
+    orw_gaussian_destroy(&drawn);
     orw_gaussian_destroy(&tilted);
     return status;
 }
 
-static orw_status measure(const orw_cli_scorer *scorer, real_images *real, const char *path) {
-    const orw_dataset *data = scorer->data;
-    const size_t D = (size_t)data->height * (size_t)data->width * (size_t)data->channels;
-    orw_samples samples;
-    float *x = NULL;
-    int count = 0;
+static orw_status measure(const orw_cli_scorer *scorer, real_images *real, const char *path, int most) {
+    orw_dataset *samples, scored;
     double mean = 0;
-    ORW_CALL(orw_samples_read(path, &samples));
-    orw_status status = take_samples(path, &samples, data, &x, &count);
-    if (status == ORW_OK) status = score_samples(scorer, path, D, x, &count, &mean);
-    if (status == ORW_OK) status = compare(real, path, count, D, x, mean);
-    free(x);
-    orw_samples_free(&samples);
+    orw_status status = read_samples(scorer, path, &samples);
+    if (status == ORW_OK) status = score_samples(scorer, samples, orw_cli_judged_count(samples, most), &scored, &mean);
+    if (status == ORW_OK) status = compare(real, path, &scored, mean);
+    orw_dataset_destroy(&samples);
     return status;
+}
+
+static orw_status measure_all(const request *asked, const orw_cli_operands *files, orw_cli_scorer *scorer,
+                              real_images *real) {
+    if (scorer->data->count < 2)
+        return orw_error(ORW_ERR_INPUT, "--dataset: %s has %d image, expected 2 or more", scorer->data->name, 1);
+    ORW_CALL(open_judge(asked->judge, scorer->data, real));
+    /* An encoder takes minutes over the real images: a wrong name is told before. */
+    for (int i = 0; real->encoder && i < files->count; i++) {
+        orw_dataset *samples;
+        const orw_status status = read_samples(scorer, files->words[i], &samples);
+        orw_dataset_destroy(&samples);
+        ORW_CALL(status);
+    }
+    ORW_CALL(look_at_images(scorer, asked->most, real));
+    printf("# samples\tcount\treward\tfrechet\ttilted\tlambda\timages\n");
+    for (int i = 0; i < files->count; i++) ORW_CALL(measure(scorer, real, files->words[i], asked->most));
+    return ORW_OK;
 }
 
 static orw_status distance(void *context, const orw_cli_operands *files) {
     const request *asked = context;
-    const char *missing = !asked->what.expression ? "--reward" : !asked->what.dataset ? "--dataset" : "--judge";
     orw_cli_scorer scorer;
     real_images real = {.count = 0};
-    if (!asked->what.expression || !asked->what.dataset || !asked->judge)
-        return orw_error(ORW_ERR_INPUT, "orw distance: %s is missing; %.*s", missing, (int)strcspn(usage, "\n"), usage);
+    if (!asked->what.dataset || !asked->judge)
+        return orw_error(ORW_ERR_INPUT, "orw distance: %s is missing; %.*s",
+                         asked->what.dataset ? "--judge" : "--dataset", (int)strcspn(usage, "\n"), usage);
     ORW_CALL(orw_cli_scorer_open("--reward", &asked->what, &scorer));
-    orw_status status = open_images(asked->judge, &scorer, &real);
-    if (status == ORW_OK) printf("# samples\tcount\treward\tfrechet\ttilted\tlambda\timages\n");
-    for (int i = 0; i < files->count && status == ORW_OK; i++) status = measure(&scorer, &real, files->words[i]);
+    const orw_status status = measure_all(asked, files, &scorer, &real);
     close_images(&real);
     orw_cli_scorer_close(&scorer);
     return status;
 }
 
 int orw_cli_distance(int argc, char **argv) {
-    request asked = {.what.without_captions = true};
+    request asked = {.what = {.expression = ALL_ALIKE, .without_captions = true}};
     const orw_cli_option options[] = {{"--reward", ORW_CLI_TEXT, &asked.what.expression, 0, 0},
                                       {"--dataset", ORW_CLI_TEXT, &asked.what.dataset, 0, 0},
-                                      {"--judge", ORW_CLI_TEXT, &asked.judge, 0, 0},
+                                      {"--judge", ORW_CLI_MODEL, &asked.judge, 0, 0},
+                                      {"--count", ORW_CLI_INT, &asked.most, 2, 1 << 30},
                                       {"--model", ORW_CLI_TEXTS, &asked.what.models, 0, 0},
                                       {"--set", ORW_CLI_TEXTS, &asked.what.settings, 0, 0},
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};

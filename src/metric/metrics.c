@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "dino.h"
+
 const orw_option orw_metrics_options[] = {
     {"evaluate.metrics", ORW_WORDS, "", "", 0, 0, NULL,
      "what else is measured of samples, into columns of the table evaluation; orw info lists what there is",
@@ -82,6 +84,12 @@ orw_status orw_metrics_check_needs(const orw_config *config, bool judge, bool im
     return ORW_OK;
 }
 
+orw_status orw_metrics_prepare(orw_comm *comm, const orw_metric_offer *offer) {
+    bool asked[ENTRIES];
+    ORW_CALL(read_names(offer->config, asked));
+    return asked[find(orw_metric_dino.name)] ? orw_dino_prepare(comm, offer) : ORW_OK;
+}
+
 /* ---------------------------------------------------------------- at work --------------------------------------- */
 
 struct orw_metrics {
@@ -149,6 +157,13 @@ orw_status orw_metrics_open(const orw_observer *own, const orw_metric_offer *off
     self->all = (orw_observer){self->columns, self->all.count, measure, self};
     if (status != ORW_OK) orw_metrics_destroy(metrics);
     return status;
+}
+
+void orw_metrics_complete(orw_metrics *metrics, int height, int width, char identity[ORW_METRICS_IDENTITY]) {
+    *identity = '\0';
+    for (int i = 0; i < metrics->count; i++)
+        if (metrics->metric[i].name == orw_metric_dino.name)
+            orw_dino_complete(&metrics->metric[i], height, width, identity);
 }
 
 const orw_observer *orw_metrics_observer(const orw_metrics *metrics) {

@@ -56,6 +56,14 @@ static orw_status foresee_models(void *context) {
 
 /* ---------------------------------------------------------------- rewards and measures -------------------------- */
 
+static orw_metric_offer offer_to_metrics(orw_experiment *self) {
+    return (orw_metric_offer){.config = self->program->config,
+                              .judge = self->judge_section ? &self->judge : NULL,
+                              .test = self->images.test,
+                              .pixels = (size_t)self->host.height * (size_t)self->host.width,
+                              .channels = (size_t)self->host.channels};
+}
+
 static orw_status check_rewards(orw_experiment *self) {
     const orw_dataset *train = self->images.train;
     orw_reward_host *host = &self->host;
@@ -68,16 +76,14 @@ static orw_status check_rewards(orw_experiment *self) {
         host->channels = train->channels;
     }
     ORW_CALL(orw_metrics_check_needs(host->config, self->judge_section, self->images.test));
+    const orw_metric_offer offer = offer_to_metrics(self);
+    ORW_CALL(orw_metrics_prepare(self->program->comm, &offer));
     return orw_program_check_rewards(self->program, host);
 }
 
 /* The experiment's own columns, and behind them those of evaluate.metrics. */
 static orw_status open_observer(orw_experiment *self) {
-    const orw_metric_offer offer = {.config = self->program->config,
-                                    .judge = self->judge_section ? &self->judge : NULL,
-                                    .test = self->images.test,
-                                    .pixels = (size_t)self->host.height * (size_t)self->host.width,
-                                    .channels = (size_t)self->host.channels};
+    const orw_metric_offer offer = offer_to_metrics(self);
     if (self->observe) ORW_CALL(self->observe(self));
     ORW_CALL(orw_metrics_open(&self->observer, &offer, &self->metrics));
     self->observer = *orw_metrics_observer(self->metrics);
@@ -86,7 +92,8 @@ static orw_status open_observer(orw_experiment *self) {
 
 /* What all runs share, and what their identity says of it. */
 static void frame_runs(orw_experiment *self) {
-    char rewards[ORW_REWARDS_IDENTITY], judge[64] = "";
+    char rewards[ORW_REWARDS_IDENTITY], metrics[ORW_METRICS_IDENTITY], judge[64] = "";
+    orw_metrics_complete(self->metrics, self->host.height, self->host.width, metrics);
     orw_rewards_identity(&self->rewards, rewards);
     if (self->judge_section) snprintf(judge, sizeof judge, "%s = %s\n", self->judge_role, self->judge.digest);
     self->runs = (orw_run_frame){.program = self->program,
@@ -95,8 +102,8 @@ static void frame_runs(orw_experiment *self) {
                                            .rewards = &self->rewards,
                                            .observer = &self->observer,
                                            .conditions = self->conditions}};
-    snprintf(self->runs.parents, sizeof self->runs.parents, "%sbase = %s\n%s%s", self->images.parents,
-             self->base.digest, rewards, judge);
+    snprintf(self->runs.parents, sizeof self->runs.parents, "%sbase = %s\n%s%s%s", self->images.parents,
+             self->base.digest, rewards, judge, metrics);
 }
 
 static orw_status make_measures(orw_experiment *self) {
