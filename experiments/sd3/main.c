@@ -9,7 +9,7 @@
 
 static const orw_option sd3_options[] = {
     {"sd3.model", ORW_TEXT, "", "", 0, 0, NULL, "model file that orw import made of the transformer", ORW_STAGE_DATA},
-    {"sd3.decoder", ORW_TEXT, "", "", 0, 0, NULL, "and of the decoder", ORW_STAGE_DATA},
+    {"sd3.decoder", ORW_TEXT, "", "", 0, 0, NULL, "model file that orw import made of the decoder", ORW_STAGE_DATA},
     {"sd3.prompts", ORW_TEXT, "", "", 0, 0, NULL,
      "a text file with a prompt a line, or a table of orw import-prompts: samples are drawn under them in turn",
      ORW_STAGE_DATA},
@@ -22,8 +22,8 @@ static const orw_option sd3_options[] = {
      "tokens of T5 behind CLIP's 77, diffusers' max_sequence_length: fewer make the transformer faster",
      ORW_STAGE_LATER ORW_STAGE_DATA},
     {"sd3.storage", ORW_CHOICE, "", "f32", 0, 0, "f32|bf16",
-     "of the model's matrices: bf16 takes half the memory; a model published in bfloat16 stays the same to the bit, "
-     "another is rounded",
+     "storage type of the model's matrices: bf16 halves the memory, and rounds a model that was not published in "
+     "bfloat16",
      NULL},
     {"sd3.recompute", ORW_BOOL, "", "false", 0, 0, NULL,
      "a block's activations are computed again in the backward pass instead of kept: the same bits in less memory and "

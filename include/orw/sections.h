@@ -24,7 +24,8 @@
      what ": uniform on (0, 1), or sigmoid(time_mean + time_scale n), n ~ N(0, 1)",                                    \
      stage},                                                                                                           \
         {section ".time_mean", ORW_REAL, "", "0", -10, 10, NULL, "logit_normal: mean of the logit of t", stage}, {     \
-        section ".time_scale", ORW_REAL, "", "1", 0, 10, NULL, "logit_normal: its standard deviation", stage           \
+        section ".time_scale", ORW_REAL, "", "1", 0, 10, NULL, "logit_normal: standard deviation of the logit of t",   \
+            stage                                                                                                      \
     }
 
 /* A model in place of the one that the section trains. */
@@ -39,9 +40,9 @@
 
 /* A network of stages of convolutions that is trained under the name of its section: classifiers and readers. */
 #define STAGES_OPTIONS(section, updates, seed, of_seed, channels, of_channels, depth, pool)                            \
-    {section ".updates", ORW_INT, "updates", updates, 1, 1e9, NULL, "of its training", section},                       \
+    {section ".updates", ORW_INT, "updates", updates, 1, 1e9, NULL, "length of training", section},                    \
         {section ".batch", ORW_INT, "images", "64", 1, 1e6, NULL, "global batch", section},                            \
-        {section ".seed", ORW_INT, "", seed, 0, 2147483647, NULL, "of initialisation and of " of_seed, section},       \
+        {section ".seed", ORW_INT, "", seed, 0, 2147483647, NULL, "seed of initialisation and of " of_seed, section},  \
         {section ".channels",                                                                                          \
          ORW_INTS,                                                                                                     \
          "",                                                                                                           \
@@ -49,9 +50,9 @@
          1,                                                                                                            \
          4096,                                                                                                         \
          NULL,                                                                                                         \
-         "of its stages, halving the image between" of_channels,                                                       \
+         "channels of each stage; the image is halved between stages" of_channels,                                     \
          section},                                                                                                     \
-        {section ".depth", ORW_INT, "convolutions", depth, 1, 16, NULL, "per stage", section},                         \
+        {section ".depth", ORW_INT, "convolutions", depth, 1, 16, NULL, "convolutions per stage", section},            \
         {section ".pool", ORW_CHOICE, "", pool, 0, 0, "stride|average", "how the image is halved", section},           \
         INIT_OPTION(section ".init", "the one that would be trained")
 

@@ -5,8 +5,8 @@
 #include "scene.h"
 
 #define SCENE_OPTIONS(section, own, looks, count, nouns, least, most, jitter, flip, background)                        \
-    {section ".seed", ORW_INT, "", "1", 0, 2147483647, NULL, "of the pictures", own},                                  \
-        {section ".count", ORW_INT, "images", count, 1, 1e8, NULL, "of the data set", own},                            \
+    {section ".seed", ORW_INT, "", "1", 0, 2147483647, NULL, "seed of the generated pictures", own},                   \
+        {section ".count", ORW_INT, "images", count, 1, 1e8, NULL, "size of the data set", own},                       \
         {section ".size", ORW_INT, "pixels", "32", 8, 256, NULL, "side of an image", looks},                           \
         {section ".nouns",                                                                                             \
          ORW_INT,                                                                                                      \
@@ -15,9 +15,9 @@
          0,                                                                                                            \
          4096,                                                                                                         \
          NULL,                                                                                                         \
-         "the first so many of data/sprites/names.tsv; 0: all",                                                        \
+         "number of nouns, from the top of data/sprites/names.tsv; 0: all",                                            \
          looks},                                                                                                       \
-        {section ".style", ORW_CHOICE, "", "all", 0, 0, "all|google|twitter", "of the sprites", looks},                \
+        {section ".style", ORW_CHOICE, "", "all", 0, 0, "all|google|twitter", "emoji style of the sprites", looks},    \
         {section ".object_least",                                                                                      \
          ORW_REAL,                                                                                                     \
          "",                                                                                                           \
@@ -27,7 +27,15 @@
          NULL,                                                                                                         \
          "smallest side of an object's square as a share of the image's",                                              \
          looks},                                                                                                       \
-        {section ".object_most", ORW_REAL, "", most, 0.05, 1, NULL, "largest", looks},                                 \
+        {section ".object_most",                                                                                       \
+         ORW_REAL,                                                                                                     \
+         "",                                                                                                           \
+         most,                                                                                                         \
+         0.05,                                                                                                         \
+         1,                                                                                                            \
+         NULL,                                                                                                         \
+         "largest side of an object's square as a share of the image's",                                               \
+         looks},                                                                                                       \
         {section ".jitter",                                                                                            \
          ORW_REAL,                                                                                                     \
          "",                                                                                                           \
@@ -47,7 +55,7 @@
          "share of pictures that are mirrored; captions stay true",                                                    \
          looks},                                                                                                       \
     {                                                                                                                  \
-        section ".background", ORW_CHOICE, "", background, 0, 0, "smooth|textured|mixed", "behind the objects", looks  \
+        section ".background", ORW_CHOICE, "", background, 0, 0, "smooth|textured|mixed", "kind of background", looks  \
     }
 
 const orw_option orw_sprite_options[] = {
@@ -63,8 +71,9 @@ const orw_option orw_scene_keys[] = {
     {"scenes.noise", ORW_REAL, "", "0", 0, 1, NULL,
      "share of captions that are not the truth: half name another relation, half none", ORW_STAGE_BASE},
     {"scenes.held_out", ORW_INT, "triples", "0", 0, 1e6, NULL,
-     "noun (or colour of a cube), relation, noun that never occur, nor their equivalents", ORW_STAGE_BASE},
-    {"scenes.held_out_seed", ORW_INT, "", "1", 0, 2147483647, NULL, "which triples are held out", ORW_STAGE_BASE},
+     "number of (noun or colour, relation, noun) triples kept out of training, with their equivalents", ORW_STAGE_BASE},
+    {"scenes.held_out_seed", ORW_INT, "", "1", 0, 2147483647, NULL, "seed that chooses the held-out triples",
+     ORW_STAGE_BASE},
     {.key = NULL}};
 
 orw_scene_options orw_sprite_defaults(void) {

@@ -8,8 +8,7 @@
 
 const orw_option orw_metrics_options[] = {
     {"evaluate.metrics", ORW_WORDS, "", "", 0, 0, NULL,
-     "what else is measured of samples, into columns of the table evaluation; orw info lists what there is",
-     ORW_STAGE_EVALUATE},
+     "further metrics, added as columns to the table evaluation; orw info lists them", ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
 #define ENTRY(name) &orw_metric_##name,

@@ -9,13 +9,11 @@
 
 const orw_option orw_rewards_options[] = {
     {"evaluate.rewards", ORW_TEXT, "", "", 0, 0, NULL,
-     "rewards that evaluations also score and nothing is trained on, jpeg_size, brightness: does the trained one rise "
-     "alone?",
+     "rewards that are evaluated but not trained on, to detect over-optimisation; for example jpeg_size, brightness",
      ORW_STAGE_EVALUATE},
     {"reward.files", ORW_WORDS, "", "", 0, 0, NULL,
-     "files that a command or a plugin reads and its scores depend on, its network's weights: their content counts "
-     "like "
-     "the program's own",
+     "files that a command's or plugin's scores depend on, such as weights; a change in them makes stored runs out of "
+     "date",
      ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
