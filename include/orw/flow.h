@@ -22,7 +22,7 @@ orw_tensor *orw_field_velocity(const orw_field *field, orw_tape *tape, float *gr
  * and gradients through both, where g is not 1 and the network takes conditions. */
 orw_tensor *orw_field_guided(const orw_field *field, double guidance, orw_tape *tape, float *grads, int batch,
                              const float *t, const float *x, const int *conditions);
-bool orw_field_is_guided(const orw_field *field, double guidance, const int *conditions); /* is it two? */
+bool orw_field_is_guided(const orw_field *field, double guidance, const int *conditions); /* true: two passes */
 
 /* ---------------------------------------------------------------- solvers --------------------------------------- */
 

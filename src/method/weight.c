@@ -24,7 +24,7 @@ static orw_status weigh_group(const orw_method *self, orw_batch *batch, const fl
     const double shift = exponent_shift(self, batch, score, first, step);
     double sum = 0; /* 0 where nobody takes part, or all scores are minus infinity */
     int members = 0;
-    bool counts = false; /* does any? */
+    bool counts = false; /* whether any sample has a weight above 0 */
     for (int i = first; i < batch->plan.batch; i += step) {
         const double w = batch->left_out[i] ? 0 : exp(self->tau * score[i] - shift);
         if (!isfinite((float)w))
