@@ -55,6 +55,9 @@ orw_status orw_experiment_run(orw_experiment *self);
 /* For look_at_base: keeps the samples of the base model's evaluation, as they are stored, for later ones to be held
  * against. */
 orw_status orw_experiment_keep_base(orw_experiment *self);
+/* The main of target_image, compression, steering and finetune, whose experiments are configurations; any other name
+ * has the keys of finetune. Returns the exit status. Collective. */
+int orw_experiment_main(int argc, char **argv, const char *name);
 
 #ifdef __cplusplus
 }

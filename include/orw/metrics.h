@@ -33,6 +33,17 @@ typedef struct orw_metric_offer {
     size_t pixels, channels; /* of a sample */
 } orw_metric_offer;
 
+/* What an orw_experiment offers besides. Borrowed. */
+typedef struct orw_metric_sources {
+    orw_metric_offer offer;
+    const orw_dataset *train;
+    orw_dictionary *about;      /* provenance, for what a metric finds in real images */
+    float *const *base_samples; /* [*base_count, H*W*C] of the base model's evaluation; NULL while that is made */
+    const int *base_count;
+} orw_metric_sources;
+/* Of the offer that a metric's `open` is given; they last as long as the metric. */
+#define orw_metric_sources_of(offer) ((const orw_metric_sources *)(offer))
+
 typedef struct orw_metric orw_metric;
 struct orw_metric {
     const char *name, *help;
@@ -52,11 +63,44 @@ struct orw_metric {
 orw_status orw_census_of_batch(const orw_model *judge, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
                                orw_class_census *census);
 
+/* What a classifier that is never a reward sees in the samples: judge_even, judge_entropy, judge_effective_digits,
+ * judge_confidence, digit0 .. digit9; and how far they are from real digits in its features, frechet and frechet_even
+ * (orw/frechet.h). */
+typedef struct orw_digits {
+    orw_model *judge;            /* borrowed */
+    orw_gaussian *images, *even; /* test images and the even ones among them, in its features; NULL: no distances */
+    double halves;               /* squared Frechet distance of one half of the test images to the other */
+} orw_digits;
+/* Looks at `most` of the test images, evenly spread, at most. Not collective. */
+orw_status orw_digits_open(orw_model *judge, const orw_dataset *test, int most, orw_digits *digits);
+void orw_digits_clear(orw_digits *digits);
+orw_observer orw_digits_observer(orw_digits *digits); /* borrows it */
+
+/* Keys of the metrics digits, file_sizes and sliced. Drivers whose stored runs have them declare them as well. */
+// clang-format off
+#define ORW_QUALITY_IMAGES(preset, least, stage)                                                                       \
+    {"quality.images", ORW_INT, "images", preset, least, 1e6, NULL,                                                    \
+     "metrics sliced, digits and file_sizes: most test images that distances are measured to", stage}
+#define ORW_SLICED_KEYS(stage)                                                                                         \
+    ORW_QUALITY_IMAGES("2000", 2, stage),                                                                              \
+    {"quality.directions", ORW_INT, "", "128", 1, 1e6, NULL, "projections of the sliced Wasserstein distances", stage}
+#define ORW_FILE_SIZES_KEYS(stage)                                                                                     \
+    {"quality.blank", ORW_REAL, "", "0.1", 0, 2, NULL,                                                                 \
+     "metric file_sizes: a sample is blank if its pixels' standard deviation (of a range of 2) is less", stage},       \
+    {"quality.named", ORW_REAL, "", "0.9", 0, 1, NULL,                                                                 \
+     "metric file_sizes: a sample is named if the judge gives one class at least this probability", stage}
+// clang-format on
+
 /* The register: a line for each metric NAME, which is a file src/metric/NAME.c with orw_metric_NAME and the table of
  * its own keys, orw_NAME_options, of stage ORW_STAGE_LATER ORW_STAGE_EVALUATE: by them results know what they were
  * measured with, and those that were made before stay what they are.
- * Columns begin with the metric's name. */
+ * Columns begin with the metric's name, but for those of the first four, which need orw_metric_sources; a column
+ * that two of these have stands in the table once. */
 #define ORW_METRICS(METRIC)                                                                                            \
+    METRIC(digits)                                                                                                     \
+    METRIC(file_sizes)                                                                                                 \
+    METRIC(named)                                                                                                      \
+    METRIC(sliced)                                                                                                     \
     METRIC(blank)                                                                                                      \
     METRIC(census)                                                                                                     \
     METRIC(difference)                                                                                                 \
@@ -81,10 +125,14 @@ orw_status orw_metrics_check_needs(const orw_config *config, bool judge, bool im
 /* Likewise: reads the models of metrics, once per node, and refuses what does not fit them. The offer's judge need not
  * be trained yet. Collective. */
 orw_status orw_metrics_prepare(orw_comm *comm, const orw_metric_offer *offer);
+/* Likewise: do the training images have the classes that they need? */
+orw_status orw_metrics_check_classes(const orw_config *config, const orw_dataset *train);
+bool orw_metrics_has(const orw_config *config, const char *name); /* by evaluate.metrics or experiment.metric */
 /* The experiment's own observer (NULL: none), and behind its columns those of evaluate.metrics. Borrows `own` and what
  * is offered. Not collective. */
 typedef struct orw_metrics orw_metrics;
 orw_status orw_metrics_open(const orw_observer *own, const orw_metric_offer *offer, orw_metrics **metrics);
+orw_status orw_metrics_open_with(const orw_observer *own, const orw_metric_sources *sources, orw_metrics **metrics);
 /* Tells them the shape of samples, which else is that of the test images. They answer with the lines "key = digest" of
  * their models, for the identity of what they measure; "" without any. */
 enum { ORW_METRICS_IDENTITY = 64 };

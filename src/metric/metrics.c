@@ -38,6 +38,11 @@ static orw_status refuse(const char *word) {
     return orw_error(ORW_ERR_INPUT, "evaluate.metrics: found '%s', expected some of %s", word, names);
 }
 
+/* The one that experiment.metric names; ENTRIES: none. */
+static int first_of(const orw_config *config) {
+    return orw_config_has(config, "experiment.metric") ? find(orw_config_raw(config, "experiment.metric")) : ENTRIES;
+}
+
 /* Which of the register are asked for, each once. */
 static orw_status read_names(const orw_config *config, bool asked[ENTRIES]) {
     char word[64];
@@ -51,7 +56,27 @@ static orw_status read_names(const orw_config *config, bool asked[ENTRIES]) {
             return orw_error(ORW_ERR_INPUT, "evaluate.metrics: found %s twice, expected every one once", word);
         asked[which] = true;
     }
+    if (first_of(config) < ENTRIES) asked[first_of(config)] = true;
     return ORW_OK;
+}
+
+bool orw_metrics_has(const orw_config *config, const char *name) {
+    bool asked[ENTRIES];
+    return find(name) < ENTRIES && read_names(config, asked) == ORW_OK && asked[find(name)];
+}
+
+/* One's own digits that have names are numbered by the alphabet, where "one" is even. */
+orw_status orw_metrics_check_classes(const orw_config *config, const orw_dataset *train) {
+    int wanted;
+    if (orw_metrics_has(config, "named") && orw_config_has(config, "reward.text"))
+        ORW_CALL(orw_class_named(train, orw_config_text(config, "reward.text"), &wanted));
+    if (!orw_metrics_has(config, "digits")) return ORW_OK;
+    if (train->classes != 10)
+        return orw_error(ORW_ERR_INPUT, "data.set: %s has %d classes, expected ten, as digits have", train->name,
+                         train->classes);
+    if (!train->nouns || strncmp(train->name, "folder:", 7) != 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "data.set: %s has classes named '%s', '%s', ..; expected 0 to 9, which tell even",
+                     train->name, train->nouns[0], train->nouns[1]);
 }
 
 orw_status orw_metrics_check(const orw_config *config) {
@@ -59,9 +84,10 @@ orw_status orw_metrics_check(const orw_config *config) {
     bool asked[ENTRIES];
     if (!orw_config_has(config, "evaluate.metrics")) return ORW_OK;
     ORW_CALL(read_names(config, asked));
+    asked[find("sliced")] |= asked[find("file_sizes")] || asked[find("digits")]; /* they read its keys */
     for (int i = 0; i < ENTRIES; i++)
         for (const orw_option *option = own[i]; option->key; option++)
-            if (!asked[i] && orw_config_is_set(config, option->key))
+            if (!asked[i] && orw_config_option(config, option->key) == option && orw_config_is_set(config, option->key))
                 return orw_error(ORW_ERR_INPUT, "%s: found %s, but %s is not measured; expected it in evaluate.metrics",
                                  option->key, orw_config_raw(config, option->key), entries[i]->name);
     return ORW_OK;
@@ -96,6 +122,8 @@ struct orw_metrics {
     int count;
     orw_metric metric[ENTRIES];
     orw_column *columns;
+    orw_metric_sources sources;
+    double *values; /* of one metric */
 };
 
 static int width_of(const orw_metric *metric) {
@@ -109,19 +137,25 @@ static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, c
     const orw_metrics *self = context;
     if (self->own.count)
         ORW_CALL(orw_comm_agree(comm, self->own.measure(self->own.context, comm, tape, batch, all, row)));
-    row += self->own.count;
-    for (int i = 0; i < self->count; i++) {
+    for (int i = 0, at = self->own.count; i < self->count; i++) {
         const orw_metric *metric = &self->metric[i];
-        ORW_CALL(orw_comm_agree(comm, metric->measure(metric, comm, tape, batch, all, row)));
-        row += width_of(metric);
+        ORW_CALL(orw_comm_agree(comm, metric->measure(metric, comm, tape, batch, all, self->values)));
+        for (int c = 0; metric->columns[c].name && at < self->all.count; c++)
+            if (strcmp(metric->columns[c].name, self->columns[at].name) == 0) row[at++] = self->values[c];
     }
     return ORW_OK;
+}
+
+static bool needs_sources(const orw_metric *metric) {
+    return find(metric->name) <= find("sliced");
 }
 
 static orw_status add_column(orw_metrics *self, const orw_metric *metric, const orw_column *column) {
     for (int c = 0; c < self->all.count; c++)
         if (strcmp(self->columns[c].name, column->name) == 0)
-            return orw_error(ORW_ERR_INTERNAL, "metric %s: column %s is there already", metric->name, column->name);
+            return needs_sources(metric) ? ORW_OK
+                                         : orw_error(ORW_ERR_INTERNAL, "metric %s: column %s is there already",
+                                                     metric->name, column->name);
     self->columns[self->all.count++] = *column;
     return ORW_OK;
 }
@@ -132,11 +166,17 @@ static orw_status open_all(orw_metrics *self, const orw_metric_offer *offer) {
     ORW_CALL(read_names(offer->config, asked));
     for (int i = 0; i < ENTRIES; i++) most += width_of(entries[i]);
     self->columns = calloc((size_t)most + 1, sizeof *self->columns);
-    if (!self->columns) return orw_error(ORW_ERR_SYSTEM, "no memory for %d columns", most);
+    self->values = calloc((size_t)most, sizeof *self->values);
+    if (!self->columns || !self->values) return orw_error(ORW_ERR_SYSTEM, "no memory for %d columns", most);
     for (; self->all.count < self->own.count; self->all.count++)
         self->columns[self->all.count] = self->own.columns[self->all.count];
-    for (int i = 0; i < ENTRIES; i++) {
-        if (!asked[i]) continue;
+    for (int turn = -1; turn < ENTRIES; turn++) {
+        const int i = turn < 0 ? first_of(offer->config) : turn;
+        if (i == ENTRIES || !asked[i]) continue;
+        asked[i] = false;
+        if (needs_sources(entries[i]) && (!self->sources.about || !orw_config_has(offer->config, "quality.blank")))
+            return orw_error(ORW_ERR_INPUT, "evaluate.metrics: found %s, which this program cannot measure",
+                             entries[i]->name);
         orw_metric *metric = &self->metric[self->count++];
         *metric = *entries[i];
         metric->offer = *offer;
@@ -149,10 +189,15 @@ static orw_status open_all(orw_metrics *self, const orw_metric_offer *offer) {
 }
 
 orw_status orw_metrics_open(const orw_observer *own, const orw_metric_offer *offer, orw_metrics **metrics) {
+    return orw_metrics_open_with(own, &(orw_metric_sources){.offer = *offer}, metrics);
+}
+
+orw_status orw_metrics_open_with(const orw_observer *own, const orw_metric_sources *sources, orw_metrics **metrics) {
     orw_metrics *self = *metrics = calloc(1, sizeof *self);
     if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for metrics");
     if (own) self->own = *own;
-    orw_status status = open_all(self, offer);
+    self->sources = *sources;
+    orw_status status = open_all(self, &self->sources.offer);
     self->all = (orw_observer){self->columns, self->all.count, measure, self};
     if (status != ORW_OK) orw_metrics_destroy(metrics);
     return status;
@@ -173,6 +218,7 @@ void orw_metrics_destroy(orw_metrics **metrics) {
     if (!metrics || !*metrics) return;
     for (int i = 0; i < (*metrics)->count; i++)
         if ((*metrics)->metric[i].close) (*metrics)->metric[i].close(&(*metrics)->metric[i]);
+    free((*metrics)->values);
     free((*metrics)->columns);
     free(*metrics);
     *metrics = NULL;

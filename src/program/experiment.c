@@ -36,7 +36,7 @@ static orw_status give_model(void *context, const char *role, const orw_model **
 }
 
 /* What would be refused after the base model's hours: the settings of all networks that will be trained. */
-static orw_status foresee_models(void *context) {
+static orw_status check_models(void *context) {
     orw_experiment *self = context;
     const orw_reward_host *host = &self->host;
     const orw_model *unused;
@@ -76,6 +76,7 @@ static orw_status check_rewards(orw_experiment *self) {
         host->channels = train->channels;
     }
     ORW_CALL(orw_metrics_check_needs(host->config, self->judge_section, self->images.test));
+    if (train) ORW_CALL(orw_metrics_check_classes(host->config, train));
     const orw_metric_offer offer = offer_to_metrics(self);
     ORW_CALL(orw_metrics_prepare(self->program->comm, &offer));
     return orw_program_check_rewards(self->program, host);
@@ -85,7 +86,9 @@ static orw_status check_rewards(orw_experiment *self) {
 static orw_status open_observer(orw_experiment *self) {
     const orw_metric_offer offer = offer_to_metrics(self);
     if (self->observe) ORW_CALL(self->observe(self));
-    ORW_CALL(orw_metrics_open(&self->observer, &offer, &self->metrics));
+    const orw_metric_sources sources = {offer, self->images.train, self->program->about, &self->base_samples,
+                                        &self->base_count};
+    ORW_CALL(orw_metrics_open_with(&self->observer, &sources, &self->metrics));
     self->observer = *orw_metrics_observer(self->metrics);
     return ORW_OK;
 }
@@ -118,7 +121,12 @@ static orw_status make_measures(orw_experiment *self) {
 
 static orw_status run_base(orw_experiment *self) {
     ORW_CALL(orw_run_base(&self->runs));
-    return orw_comm_agree(self->program->comm, self->look_at_base ? self->look_at_base(self) : ORW_OK);
+    const orw_config *config = self->program->config;
+    orw_status status = self->look_at_base ? self->look_at_base(self) : ORW_OK;
+    if (status == ORW_OK && !self->base_samples &&
+        (orw_metrics_has(config, "sliced") || orw_metrics_has(config, "file_sizes")))
+        status = orw_experiment_keep_base(self);
+    return orw_comm_agree(self->program->comm, status);
 }
 
 orw_status orw_experiment_keep_base(orw_experiment *self) {
@@ -161,7 +169,7 @@ orw_status orw_experiment_run(orw_experiment *self) {
     self->runs.program = program;
     orw_status status = orw_comm_agree(program->comm, self->load(self));
     if (status == ORW_OK) status = check_rewards(self);
-    if (status == ORW_OK) status = orw_program_look_ahead(program, foresee_models, self);
+    if (status == ORW_OK) status = orw_program_look_ahead(program, check_models, self);
     if (status == ORW_OK) status = orw_program_look_ahead(program, orw_run_sweep, &self->runs);
     if (status == ORW_OK && orw_program_stage(program, "base")) status = make_base(self);
     if (status == ORW_OK && orw_program_stage(program, "rewards")) status = make_measures(self);

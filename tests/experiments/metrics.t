@@ -54,4 +54,19 @@ run "$program" "$config" --identities --set evaluate.metrics=blank --set blank.b
 like "$out" "^evaluate.evaluate.metrics = blank" "results know what they were measured with"
 like "$out" "^evaluate.blank.below = 0.5" "and how"
 
+# ---- what the paper's experiments measure is there for any configuration
+measured() { # measured DRIVER OPTION...: "COLUMN VALUE" of the base model's evaluation
+    driver=$1
+    shift
+    "$BUILD/bin/$driver" sprites.conf --stage rewards --out any --quiet "$@" 2> any.log
+    "$BUILD/bin/orw" export "any/$driver/runs/base/run.h5" evaluation |
+        awk 'NR == 1 { split($0, name); next } { for (i = 1; i <= NF; i++) print name[i + 1], $i }' | sort
+}
+printf '%s\n' reward=brightness 'reward.text=an image of a dog' data.set=sprites sprites.count=400 sprites.size=16 model.channels=8 model.groups=4 \
+    model.multipliers=1 model.blocks=1 model.attention_resolutions= pretrain.updates=1 pretrain.batch=8 classifier_b.updates=2 solver.steps=1 evaluate.count=8 > sprites.conf
+measured finetune --set experiment.judge=classifier_b --set evaluate.metrics=file_sizes,named > own
+is "$(grep -c '^\(sliced_w2\|bytes_mean\|judge_right\) ' own)" 3 "with a judge, finetune has their columns, each once: $(tail -n 1 any.log)"
+is "$(grep -v '^sliced_w2_images ' own)" "$({ measured compression; measured steering; } | sort -u)" "and the values of compression and steering"
+fails "has [0-9]* classes, expected ten" "digits need ten classes" "$BUILD/bin/compression" sprites.conf --quiet --set evaluate.metrics=digits --set sprites.nouns=3 --out any --stage base
+
 done_testing

@@ -1,9 +1,18 @@
-/* judge.c - what a classifier that is never a reward sees in the samples: the class that the text names, variety, and
+/* named.c - what a classifier that is never a reward sees in the samples: the class that the text names, variety, and
  * how far they are from real images of that class. */
 #include <math.h>
 #include <stdlib.h>
 
-#include "steering.h"
+#include "orw/metrics.h"
+#include "orw/reward.h"
+
+const orw_option orw_named_options[] = {{.key = NULL}};
+
+/* The class that reward.text names, and what the judge sees in its images (NULL: there is one alone). */
+typedef struct named_class {
+    int wanted;
+    orw_gaussian *named;
+} named_class;
 
 enum { MOST_IMAGES = 1000 };
 
@@ -16,7 +25,7 @@ enum { RIGHT, PROBABILITY, CLASSES, VARIETY, NAMED, COLUMNS };
       "mean over pairs of samples of 1 - cosine of its features; of real images of one thing next to 0")               \
     _(NAMED, frechet_named, "",                                                                                        \
       "squared Frechet distance in its features to images of what the text names; NaN: there is one alone")
-static const orw_column columns[COLUMNS] = {SEEN(ORW_COLUMN_AT)};
+static const orw_column columns[COLUMNS + 1] = {SEEN(ORW_COLUMN_AT)};
 ORW_COLUMNS_ALL(SEEN, COLUMNS);
 
 /* probability[count, classes] and features[count, width] of this rank's samples, shard by shard. */
@@ -54,12 +63,11 @@ static orw_status summarise(const orw_network *judge, int wanted, int count, con
 }
 
 /* Every rank looks at its own shards; all sum up the whole batch. */
-static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, const orw_batch *batch, const float *all,
-                          double *row) {
-    const orw_experiment *self = context;
-    const orw_network *judge = self->judge.network;
+static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
+                          const float *all, double *row) {
+    const orw_network *judge = self->offer.judge->network;
     const orw_plan *plan = &batch->plan;
-    const steering_text *text = self->own;
+    const named_class *text = self->state;
     const orw_gaussian *const named = text->named;
     const int classes = orw_network_outputs(judge), width = orw_classifier_width(judge),
               present = orw_batch_present(batch);
@@ -67,7 +75,7 @@ static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, c
     float *mine = malloc((local * each + 1) * sizeof *mine), *found = malloc(count * each * sizeof *found);
     orw_status status =
         mine && found ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to judge %d samples", plan->batch);
-    if (status == ORW_OK) status = look(&self->judge, tape, batch, mine, mine + local * (size_t)classes);
+    if (status == ORW_OK) status = look(self->offer.judge, tape, batch, mine, mine + local * (size_t)classes);
     status = orw_comm_agree(comm, status);
     if (status == ORW_OK) status = orw_gather(comm, plan, classes, mine, found);
     if (status == ORW_OK)
@@ -77,7 +85,7 @@ static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, c
     if (status == ORW_OK) status = summarise(judge, text->wanted, present, found, found + count * (size_t)classes, row);
     row[NAMED] = NAN;
     if (status == ORW_OK && named)
-        status = orw_frechet_to_images(&self->judge, tape, present, batch->D, all, 1, &named, &row[NAMED]);
+        status = orw_frechet_to_images(self->offer.judge, tape, present, batch->D, all, 1, &named, &row[NAMED]);
     free(found);
     free(mine);
     return status;
@@ -95,7 +103,7 @@ static orw_status tell_spread(const orw_dataset *images, const int *which, int c
 }
 
 /* The first images of the class: their Gaussian. */
-static orw_status look_at_images(const orw_model *judge, const orw_dataset *images, steering_text *text) {
+static orw_status look_at_images(const orw_model *judge, const orw_dataset *images, named_class *text) {
     int which[MOST_IMAGES], count = 0;
     orw_tape *tape = NULL;
     for (int i = 0; i < images->count && count < MOST_IMAGES; i++)
@@ -108,7 +116,25 @@ static orw_status look_at_images(const orw_model *judge, const orw_dataset *imag
     return status;
 }
 
-orw_status steering_observe(orw_experiment *experiment) {
-    experiment->observer = (orw_observer){columns, COLUMNS, measure, experiment};
-    return look_at_images(&experiment->judge, experiment->images.train, experiment->own);
+static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
+    const orw_metric_sources *from = orw_metric_sources_of(offer);
+    named_class *own = self->state = calloc(1, sizeof *own);
+    if (!own) return orw_error(ORW_ERR_SYSTEM, "no memory for the metric named");
+    ORW_CALL(orw_class_named(from->train, orw_config_text(offer->config, "reward.text"), &own->wanted));
+    return look_at_images(offer->judge, from->train, own);
 }
+
+static void close(orw_metric *self) {
+    if (self->state) orw_gaussian_destroy(&((named_class *)self->state)->named);
+    free(self->state);
+}
+
+const orw_metric orw_metric_named = {
+    .name = "named",
+    .help = "how often the judge sees the class that reward.text names, and the distance to its images",
+    .columns = columns,
+    .needs_judge = true,
+    .needs_images = true,
+    .open = open,
+    .measure = measure,
+    .close = close};

@@ -1,10 +1,12 @@
-/* digits.c - an observer: what a digit classifier that is never a reward sees in the samples, and how far
+/* digits.c - what a digit classifier that is never a reward sees in the samples, and how far
  * they are from real digits in its features. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/loop.h"
+#include "orw/metrics.h"
+
+const orw_option orw_digits_options[] = {{.key = NULL}};
 
 #define DIGITS(_)                                                                                                      \
     _(judge_even, "", "share that the judge calls an even digit", census.even)                                         \
@@ -24,8 +26,8 @@
     _(frechet, "", "squared Frechet distance to the test images in the judge's features; NaN: not asked for",          \
       apart.images)                                                                                                    \
     _(frechet_even, "", "the same to the even ones among them", apart.even)
-static const orw_column columns[] = {DIGITS(ORW_COLUMN)};
-enum { COLUMNS = sizeof columns / sizeof *columns };
+static const orw_column columns[] = {DIGITS(ORW_COLUMN) ORW_COLUMNS_END};
+enum { COLUMNS = sizeof columns / sizeof *columns - 1 };
 
 /* Squared Frechet distances of the samples. */
 typedef struct distances {
@@ -43,7 +45,7 @@ static orw_status find_distances(const orw_digits *digits, orw_tape *tape, const
     return ORW_OK;
 }
 
-static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, const orw_batch *batch, const float *all,
+static orw_status observe(void *context, const orw_comm *comm, orw_tape *tape, const orw_batch *batch, const float *all,
                           double *row) {
     const orw_digits *digits = context;
     orw_class_census census;
@@ -56,7 +58,7 @@ static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, c
 }
 
 orw_observer orw_digits_observer(orw_digits *digits) {
-    return (orw_observer){columns, COLUMNS, measure, digits};
+    return (orw_observer){columns, COLUMNS, observe, digits};
 }
 
 /* ---------------------------------------------------------------- real digits ----------------------------------- */
@@ -112,3 +114,33 @@ void orw_digits_clear(orw_digits *digits) {
     orw_gaussian_destroy(&digits->even);
     orw_gaussian_destroy(&digits->images);
 }
+
+/* ---------------------------------------------------------------- as a metric ----------------------------------- */
+
+/* Two halves of the test images show what distance is none at all. */
+static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
+    const orw_metric_sources *from = orw_metric_sources_of(offer);
+    orw_digits *own = self->state = calloc(1, sizeof *own);
+    if (!own) return orw_error(ORW_ERR_SYSTEM, "no memory for the metric digits");
+    ORW_CALL(orw_digits_open(offer->judge, offer->test, orw_config_int(offer->config, "quality.images"), own));
+    return orw_dictionary_set(from->about, "data.frechet_halves", "%.6g", own->halves);
+}
+
+static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
+                          const float *all, double *row) {
+    return observe(self->state, comm, tape, batch, all, row);
+}
+
+static void close(orw_metric *self) {
+    if (self->state) orw_digits_clear(self->state);
+    free(self->state);
+}
+
+const orw_metric orw_metric_digits = {.name = "digits",
+                                      .help = "the judge's digits, and Frechet distances to all and to even real ones",
+                                      .columns = columns,
+                                      .needs_judge = true,
+                                      .needs_images = true,
+                                      .open = open,
+                                      .measure = measure,
+                                      .close = close};

@@ -1,12 +1,12 @@
-/* data.c - the images, where there are any, and the model that fine-tuning starts from. */
+/* classes.c - the images, where there are any, and the model that fine-tuning starts from. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "finetune.h"
+#include "classes.h"
 
 /* Labels without a name are called by their number. */
-static orw_status name_labels(const orw_dataset *train, finetune_own *own) {
+static orw_status name_labels(const orw_dataset *train, orw_classes *own) {
     enum { DIGITS = 12 };
     const size_t classes = (size_t)train->classes;
     own->classes = train->classes;
@@ -24,7 +24,7 @@ static orw_status name_labels(const orw_dataset *train, finetune_own *own) {
 }
 
 /* What a model of classes is asked for: the images' captions, else their labels. */
-static orw_status find_classes(const orw_config *config, orw_dataset *train, finetune_own *own) {
+static orw_status find_classes(const orw_config *config, orw_dataset *train, orw_classes *own) {
     int height, width, channels, taken = orw_config_int(config, "model.classes");
     if (orw_model_is_given(config, "base.init"))
         ORW_CALL(orw_given_shape(config, "base.init", &height, &width, &channels, &taken));
@@ -46,12 +46,12 @@ static orw_status find_classes(const orw_config *config, orw_dataset *train, fin
 }
 
 /* Models name their classes, so that none is taken for another's (base.init). */
-static orw_status tell_classes(const finetune_own *own, orw_dictionary *about) {
+static orw_status tell_classes(const orw_classes *own, orw_dictionary *about) {
     return own->texts ? orw_classes_tell(own->classes, own->texts, about) : ORW_OK;
 }
 
 static orw_status load_images(orw_experiment *self) {
-    finetune_own *own = self->own;
+    orw_classes *own = self->own;
     ORW_CALL(orw_images_load(self->program->config, self->program->about, &self->images));
     snprintf(own->name, sizeof own->name, "%s", self->images.train->name);
     ORW_CALL(find_classes(self->program->config, self->images.train, own));
@@ -60,7 +60,7 @@ static orw_status load_images(orw_experiment *self) {
 
 /* What a model's file calls its classes. It may take more than it was shown; then data.shown is there, but in older
  * files, where a name may have a "|" in it. */
-static orw_status take_names(const orw_dictionary *about, finetune_own *own) {
+static orw_status take_names(const orw_dictionary *about, orw_classes *own) {
     const char **names;
     int count;
     ORW_CALL(orw_classes_names(about, &names, &count));
@@ -75,7 +75,7 @@ static orw_status take_names(const orw_dictionary *about, finetune_own *own) {
 
 /* The classes that the base model has learnt, and what they are called. */
 static orw_status learn_classes(orw_experiment *self) {
-    finetune_own *own = self->own;
+    orw_classes *own = self->own;
     orw_dictionary *about = NULL;
     orw_status status = orw_dictionary_create(&about);
     if (status == ORW_OK) status = orw_given_about(self->program->config, "base.init", about);
@@ -88,7 +88,7 @@ static orw_status learn_classes(orw_experiment *self) {
 /* The base model alone says what a sample is. */
 static orw_status look_at_base(orw_experiment *self) {
     const orw_config *config = self->program->config;
-    finetune_own *own = self->own;
+    orw_classes *own = self->own;
     orw_reward_host *host = &self->host;
     if (!orw_model_is_given(config, "base.init"))
         return orw_error(ORW_ERR_INPUT, "data.set: none, expected base.init to name a model to start from");
@@ -111,7 +111,7 @@ static int classes_shown(const orw_dataset *train, int classes, int *every) {
 }
 
 /* So that nobody else asks for the others: orw sample, or a run that has the model and no images. "0-53,55". */
-static orw_status tell_shown(const finetune_own *own, orw_dictionary *about) {
+static orw_status tell_shown(const orw_classes *own, orw_dictionary *about) {
     char *list = NULL;
     size_t size = 0;
     if (own->shown == own->taken) return ORW_OK;
@@ -134,7 +134,7 @@ static orw_status depend_on_classes(orw_experiment *self) {
     const char *watched = orw_config_text(self->program->config, "evaluate.rewards");
     const bool told = strstr(reward, "command:") || strstr(reward, "plugin:") || strstr(watched, "command:") ||
                       strstr(watched, "plugin:");
-    const char *names = orw_dictionary_get(self->program->about, "data.classes");
+    const char *names = orw_dictionary_get(self->program->about, "classes.classes");
     const char *shown = orw_dictionary_get(self->program->about, "data.shown");
     char digest[2][ORW_SHA256_TEXT] = {"", ""};
     if (!told || (!names && !shown)) return ORW_OK;
@@ -155,12 +155,13 @@ static orw_status tell_conditioned(orw_experiment *self) {
         always = orw_always_conditioned(about);
     }
     orw_dictionary_destroy(&about);
-    return status == ORW_OK && always ? orw_dictionary_set(self->program->about, "data.conditioned", "always") : status;
+    return status == ORW_OK && always ? orw_dictionary_set(self->program->about, "classes.conditioned", "always")
+                                      : status;
 }
 
-orw_status finetune_load(orw_experiment *self) {
+static orw_status load(orw_experiment *self) {
     const bool none = strcmp(orw_config_text(self->program->config, "data.set"), "none") == 0;
-    finetune_own *own = self->own;
+    orw_classes *own = self->own;
     ORW_CALL(none ? look_at_base(self) : load_images(self));
     own->every = malloc(((size_t)own->classes + 1) * sizeof *own->every);
     if (!own->every) return orw_error(ORW_ERR_SYSTEM, "no memory for %d classes", own->classes);
@@ -175,11 +176,10 @@ orw_status finetune_load(orw_experiment *self) {
     return ORW_OK;
 }
 
-void finetune_clear(finetune_own *own) {
+void orw_classes_clear(orw_classes *own) {
     free(own->every);
     free(own->texts);
     free(own->names);
-    free(own->images);
 }
 
 /* ---------------------------------------------------------------- the base model -------------------------------- */
@@ -191,12 +191,12 @@ static orw_status make_base(orw_experiment *self, const orw_place *place) {
     const orw_generator none = {.height = shape->height,
                                 .width = shape->width,
                                 .channels = shape->channels,
-                                .condition_width = ((const finetune_own *)self->own)->classes > 0};
+                                .condition_width = ((const orw_classes *)self->own)->classes > 0};
     return orw_pretrain_generator(place, &none, &self->base);
 }
 
-orw_status finetune_pretrain(orw_experiment *self, const orw_place *place) {
-    const finetune_own *own = self->own;
+static orw_status pretrain(orw_experiment *self, const orw_place *place) {
+    const orw_classes *own = self->own;
     ORW_CALL(make_base(self, place));
     if (!self->base.network) return ORW_OK; /* looked ahead */
     const int width = orw_network_condition_width(self->base.network);
@@ -205,5 +205,26 @@ orw_status finetune_pretrain(orw_experiment *self, const orw_place *place) {
         return orw_error(ORW_ERR_INPUT, "%s: its model takes conditions of %d integers, expected none or a label",
                          own->name, width);
     self->conditions = (orw_conditions){own->shown, 1, own->every};
+    return ORW_OK;
+}
+
+static orw_status tell_class(void *context, const int *condition, char *text, size_t capacity) {
+    const orw_classes *own = ((const orw_experiment *)context)->own;
+    snprintf(text, capacity, "%s", own->texts[*condition]);
+    return ORW_OK;
+}
+
+/* A reward may ask for a classifier of digits where classes are numbers, and is told captions where the model is asked
+ * for them. */
+orw_status orw_classes_load(orw_experiment *self) {
+    static const char *const reward_models[] = {"classifier_a", NULL};
+    const orw_classes *own = self->own;
+    self->pretrain = pretrain;
+    self->host.condition_width = 1; /* a label, if any */
+    ORW_CALL(load(self));
+    const orw_dataset *train = self->images.train;
+    if (train && train->labels && train->classes > 1 && !train->nouns) self->host.models = reward_models;
+    if (own->texts) self->host.caption = tell_class;
+    if (own->texts) self->host.example = own->every;
     return ORW_OK;
 }

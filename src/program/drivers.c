@@ -1,0 +1,152 @@
+/* drivers.c - target_image, compression, steering and finetune: one program under four names. Data, models, rewards,
+ * judge and metrics come from the configuration. A name decides their defaults and which keys there are, since stored
+ * results depend on exactly those. */
+#include "classes.h"
+#include "frame.h"
+#include "orw/reader.h"
+#include "orw/scene.h"
+
+/* What the steps of an experiment keep. */
+typedef struct kept {
+    orw_classes classes; /* first: classes.c takes `own` for it */
+    int tokens[ORW_CLASS_TOKENS];
+    char text[64];
+} kept;
+
+static orw_status load_images(orw_experiment *self) {
+    ORW_CALL(orw_images_load(self->program->config, self->program->about, &self->images));
+    orw_log("data: %d training and %d test images of %s", self->images.train->count, self->images.test->count,
+            self->images.train->name);
+    return orw_same_classes(self->images.train, self->images.test);
+}
+
+static orw_status load_digits(orw_experiment *self) {
+    static const char *const models[] = {"classifier_a", NULL};
+    self->host.models = models;
+    return orw_images_load(self->program->config, self->program->about, &self->images);
+}
+
+static orw_status tell_text(void *context, const int *condition, char *text, size_t capacity) {
+    (void)condition;
+    snprintf(text, capacity, "%s", ((const kept *)((const orw_experiment *)context)->own)->text);
+    return ORW_OK;
+}
+
+static orw_status train_encoder(orw_experiment *self, const orw_place *place) {
+    return orw_train_class_encoder(place, self->images.train, self->images.test, &self->reward_model);
+}
+
+/* Every sample is scored against reward.text, by a dual encoder of images and classes. */
+static orw_status load_with_text(orw_experiment *self) {
+    static const char *const models[] = {"dual_encoder", NULL};
+    kept *own = self->own;
+    int wanted;
+    ORW_CALL(orw_images_load(self->program->config, self->program->about, &self->images));
+    const orw_dataset *train = self->images.train;
+    ORW_CALL(orw_class_named(train, orw_config_text(self->program->config, "reward.text"), &wanted));
+    orw_class_caption_tokens(train, wanted, own->tokens);
+    orw_class_caption_text(train, wanted, own->text, sizeof own->text);
+    orw_log("data: %d training and %d test images of %s; text: %s", train->count, self->images.test->count, train->name,
+            own->text);
+    self->host = (orw_reward_host){.models = models,
+                                   .captions = true,
+                                   .condition_width = ORW_CLASS_TOKENS,
+                                   .caption = tell_text,
+                                   .example = own->tokens,
+                                   .reads = self->host.reads};
+    self->reward_section = "class_encoder";
+    self->train_reward_model = train_encoder;
+    self->conditions = (orw_conditions){1, ORW_CLASS_TOKENS, own->tokens};
+    return orw_dictionary_set(self->program->about, "run.text", "%s", own->text);
+}
+
+// clang-format off
+#define DEFAULTS(data, reward, judge, metric)                                                                          \
+    ORW_IMAGES_KEYS(data), ORW_REWARD_KEY(reward),                                                                     \
+    {"experiment.judge", ORW_CHOICE, "", judge, 0, 0, "none|classifier_b",                                             \
+     "a classifier of the data's classes that metrics use and no reward does", ORW_STAGE_LATER ORW_STAGE_EVALUATE},    \
+    {"experiment.metric", ORW_CHOICE, "", metric, 0, 0, "sliced|digits|file_sizes|named",                              \
+     "the metric whose columns come first, before those of evaluate.metrics", ORW_STAGE_LATER ORW_STAGE_EVALUATE}
+
+static const orw_option digits_keys[] = {
+    DEFAULTS("mnist", "even_digit", "classifier_b", "digits"),
+    ORW_QUALITY_IMAGES("10000", 100, ORW_STAGE_EVALUATE), {.key = NULL}};
+static const orw_option compression_keys[] = {
+    DEFAULTS("auto", "jpeg_size", "classifier_b", "file_sizes"),
+    ORW_FILE_SIZES_KEYS(ORW_STAGE_EVALUATE), ORW_SLICED_KEYS(ORW_STAGE_EVALUATE), {.key = NULL}};
+static const orw_option steering_keys[] = {
+    DEFAULTS("auto", "alignment", "classifier_b", "named"),
+    {"reward.text", ORW_TEXT, "", "an image of a dog", 0, 0, NULL,
+     "what samples are to show: \"an image of\" a class of the data", ORW_STAGE_EVALUATE}, {.key = NULL}};
+static const orw_option finetune_keys[] = {
+    DEFAULTS("sprites", "brightness", "none", "sliced"), ORW_SLICED_KEYS(ORW_STAGE_EVALUATE), {.key = NULL}};
+
+static const struct driver {
+    const char *name, *title;
+    orw_status (*load)(orw_experiment *self);
+    const char *judge_role;   /* what the identity of runs calls the judge */
+    const char *reward_stage; /* of the model that rewards may ask for */
+    const orw_option *keys[3];
+} drivers[] = {
+    {"target_image", "even digits: claims C1, C2, C7 of the paper",
+     load_digits, "judge", "classifier_a", {digits_keys, orw_classifier_a_options}},
+    {"compression", "small JPEG files: claims C3, C4, C5, C7 of the paper",
+     load_images, "features", NULL, {compression_keys, orw_sprite_options}},
+    {"steering", "an unconditional model steered to a text: claim C6 of the paper",
+     load_with_text, "judge", "class_encoder", {steering_keys, orw_sprite_options, orw_class_encoder_options}},
+    {"finetune", "any images, any reward, any method, any model",
+     orw_classes_load, "judge", "classifier_a", {finetune_keys, orw_sprite_options, orw_classifier_a_options}}};
+// clang-format on
+
+static const struct driver *driver_of(const char *name) {
+    size_t i = 0;
+    while (i + 1 < sizeof drivers / sizeof *drivers && strcmp(drivers[i].name, name) != 0) i++;
+    return &drivers[i];
+}
+
+static orw_status run(orw_program *program) {
+    const struct driver *driver = driver_of(program->name);
+    const orw_config *config = program->config;
+    const char *judge = orw_config_text(config, "experiment.judge");
+    kept own = {0};
+    orw_experiment experiment = {.program = program,
+                                 .own = &own,
+                                 .load = driver->load,
+                                 .judge_section = strcmp(judge, "none") != 0 ? judge : NULL,
+                                 .judge_role = driver->judge_role};
+    if (experiment.judge_section && strcmp(orw_config_text(config, "data.set"), "none") == 0 &&
+        driver->load == orw_classes_load)
+        return orw_error(ORW_ERR_INPUT, "experiment.judge: found %s, expected none, or a data.set with classes", judge);
+    /* Metrics that read a reward's key: reward.quality, reward.text. */
+    experiment.host.reads = orw_metrics_has(config, "file_sizes")                                ? "jpeg_size"
+                            : orw_metrics_has(config, "named") && driver->load != load_with_text ? "clip"
+                                                                                                 : NULL;
+    const orw_status status = orw_experiment_run(&experiment);
+    orw_classes_clear(&own.classes);
+    return status;
+}
+
+int orw_experiment_main(int argc, char **argv, const char *name) {
+    const struct driver *driver = driver_of(name);
+    const orw_option *const options[] = {driver->keys[0],
+                                         orw_train_options,
+                                         orw_model_options,
+                                         orw_pretrain_options,
+                                         orw_solver_options,
+                                         orw_finetune_options,
+                                         ORW_SWEEP_TABLES,
+                                         ORW_METRIC_TABLES,
+                                         ORW_REWARD_TABLES,
+                                         orw_classifier_b_options,
+                                         driver->keys[1],
+                                         driver->keys[2],
+                                         NULL};
+    const char *const stages[] = {ORW_STAGE_DATA,
+                                  ORW_STAGE_BASE,
+                                  "classifier_b",
+                                  ORW_STAGE_EVALUATE,
+                                  ORW_STAGES_OF_RUN,
+                                  driver->reward_stage,
+                                  NULL};
+    return orw_program_main(argc, argv, name, driver->title, options, stages, run);
+}
