@@ -59,7 +59,7 @@ static orw_status run_all(orw_program *program) {
     experiment self = {.program = program};
     orw_status status = open_scenes(&self);
     if (status == ORW_OK) status = check_rewards(&self);
-    if (status == ORW_OK) status = orw_program_look_ahead(program, foresee_models, &self);
+    if (status == ORW_OK) status = orw_program_look_ahead(program, check_models, &self);
     if (status == ORW_OK) status = orw_program_look_ahead(program, run_sweep, &self);
     if (status == ORW_OK && orw_program_stage(program, "base")) status = make_base(&self);
     if (status == ORW_OK && orw_program_stage(program, "rewards")) status = make_readers(&self);

@@ -159,7 +159,7 @@ static orw_status train_readers(experiment *self) {
     return make_reader(self, "judge", &self->judge);
 }
 
-orw_status foresee_models(void *context) {
+orw_status check_models(void *context) {
     experiment *self = context;
     orw_status status = make_base(self);
     if (status == ORW_OK) status = train_readers(self);

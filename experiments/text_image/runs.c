@@ -6,12 +6,11 @@
 #include "text_image.h"
 
 /* What every measurement depends on besides the policy. */
-enum { WITNESSES = ORW_REWARDS_IDENTITY + 512 };
-static void name_witnesses(const experiment *self, const prompts *of, const orw_rewards *rewards,
-                           char text[WITNESSES]) {
+enum { PARENTS = ORW_REWARDS_IDENTITY + 512 };
+static void name_parents(const experiment *self, const prompts *of, const orw_rewards *rewards, char text[PARENTS]) {
     char reward[ORW_REWARDS_IDENTITY];
     orw_rewards_identity(rewards, reward);
-    snprintf(text, WITNESSES, "base = %s\n%sreaders = %s %s %s\njudge = %s\nprompts = %016llx\n", self->base.digest,
+    snprintf(text, PARENTS, "base = %s\n%sreaders = %s %s %s\njudge = %s\nprompts = %016llx\n", self->base.digest,
              reward, self->reader[0].digest, self->reader[1].digest, self->reader[2].digest, self->judge.digest,
              (unsigned long long)prompts_digest(of));
 }
@@ -30,16 +29,16 @@ static orw_status derive_look(const experiment *self, int count, int seed, orw_c
 
 orw_status look_at(experiment *self, const policy_look *at, const orw_model *policy, const prompts *of, double *row) {
     static const orw_method none = {.name = "none"};
-    char text[WITNESSES], own[WITNESSES + 64];
+    char text[PARENTS], own[PARENTS + 64];
     orw_place place = {0};
-    witness seen_by = {0};
+    scene_observer seen_by = {0};
     orw_config *config = NULL;
     orw_dictionary *about = NULL;
     orw_status status = derive_look(self, at->count, at->seed, &config);
     if (status == ORW_OK) status = describe_prompts(self, of);
     if (status == ORW_OK) status = orw_program_about_run(self->program, at->variant, &about);
-    if (status == ORW_OK) status = witness_open(self, of, &seen_by);
-    name_witnesses(self, of, &self->rewards, text);
+    if (status == ORW_OK) status = scene_observer_open(self, of, &seen_by);
+    name_parents(self, of, &self->rewards, text);
     snprintf(own, sizeof own, "%s%s", text, at->parents);
     if (status == ORW_OK) status = orw_program_place_of(self->program, at->sub, at->stages, own, config, about, &place);
     const orw_finetune_setup setup = {.place = &place,
@@ -51,7 +50,7 @@ orw_status look_at(experiment *self, const policy_look *at, const orw_model *pol
                                       .conditions = {of->count, ORW_CAPTION_TOKENS, of->tokens}};
     if (status == ORW_OK) status = orw_evaluate_reference(&setup, row);
     orw_place_clear(&place);
-    witness_close(&seen_by);
+    scene_observer_close(&seen_by);
     orw_dictionary_destroy(&about);
     orw_config_destroy(&config);
     return status;
@@ -77,7 +76,7 @@ orw_status look_at_true_scenes(const experiment *self) {
     const size_t D = 3 * (size_t)self->scenes.size * (size_t)self->scenes.size;
     const int count = orw_config_int(config, "evaluate.count");
     const orw_conditions conditions = {of->count, ORW_CAPTION_TOKENS, of->tokens};
-    witness seen_by = {0};
+    scene_observer seen_by = {0};
     orw_tape *tape = NULL;
     orw_batch *batch = NULL;
     orw_plan plan;
@@ -89,7 +88,7 @@ orw_status look_at_true_scenes(const experiment *self) {
     if (status == ORW_OK) status = orw_batch_create(&plan, D, &batch);
     if (status == ORW_OK) status = orw_batch_set_conditions(batch, &conditions, 0);
     if (status == ORW_OK) status = orw_tape_create(&tape);
-    if (status == ORW_OK) status = witness_open(self, of, &seen_by);
+    if (status == ORW_OK) status = scene_observer_open(self, of, &seen_by);
     status = orw_comm_agree(self->program->comm, status);
     if (status == ORW_OK) {
         memcpy(batch->x1, x + (size_t)batch->start * D, (size_t)batch->local * D * sizeof *x);
@@ -98,7 +97,7 @@ orw_status look_at_true_scenes(const experiment *self) {
     if (status == ORW_OK)
         orw_log("true scenes of these prompts: judge_right %.3f, variety %.3f, prompt_variance %.3f", row[JUDGE_RIGHT],
                 row[VARIETY], row[PROMPT_VARIANCE]);
-    witness_close(&seen_by);
+    scene_observer_close(&seen_by);
     orw_tape_destroy(&tape);
     orw_batch_destroy(&batch);
     free(row);
@@ -131,12 +130,12 @@ static orw_status finetune(experiment *self, const orw_variant *variant, const o
     const orw_model *from = adapters ? &self->adapted : &self->base;
     const orw_rewards rewards = rewards_of(self, variant->config);
     char path[ORW_PATH];
-    witness seen_by = {0};
+    scene_observer seen_by = {0};
     orw_model policy = {0};
     /* Adapters that add nothing yet, each seed's from random numbers of its own. */
     if (adapters)
         orw_network_adapt_values(from->network, (uint64_t)orw_config_int(variant->config, "run.seed"), from->values);
-    orw_status status = witness_open(self, &self->chosen, &seen_by);
+    orw_status status = scene_observer_open(self, &self->chosen, &seen_by);
     const orw_finetune_setup setup = {.place = place,
                                       .network = from->network,
                                       .reference = from->values,
@@ -151,7 +150,7 @@ static orw_status finetune(experiment *self, const orw_variant *variant, const o
     if (status == ORW_OK) status = orw_model_load(path, &policy.network, &policy.values, policy.digest);
     if (status == ORW_OK) status = look_at_others(self, variant, &policy);
     orw_model_clear(&policy);
-    witness_close(&seen_by);
+    scene_observer_close(&seen_by);
     return status;
 }
 
@@ -170,7 +169,7 @@ static int expected_prompts(const experiment *self) {
 orw_status run_one(experiment *self, const orw_variant *variant) {
     const bool adapters = orw_config_bool(variant->config, "run.adapters");
     const char *stages = adapters ? LORA_STAGES : ORW_STAGES_OF_RUN;
-    char sub[sizeof variant->name + 8], parents[WITNESSES];
+    char sub[sizeof variant->name + 8], parents[PARENTS];
     orw_place place = {0};
     orw_method method;
     orw_dictionary *about = NULL;
@@ -179,7 +178,7 @@ orw_status run_one(experiment *self, const orw_variant *variant) {
         return orw_run_foresee(self->program, variant, sub, stages, "", expected_prompts(self));
     if (adapters && !self->adapted.network) ORW_CALL(make_adapted(self));
     const orw_rewards rewards = rewards_of(self, variant->config);
-    name_witnesses(self, &self->chosen, &rewards, parents);
+    name_parents(self, &self->chosen, &rewards, parents);
     ORW_CALL(orw_method_of_run(variant->config, &method));
     orw_status status = describe_run(self, variant, &about);
     if (status == ORW_OK) status = orw_dictionary_set(about, "run.from", "%s", parents);

@@ -1,5 +1,5 @@
 /* text_image.h - the parts of the text-image experiment: scenes and models (models.c), prompts (prompts.c),
- * which there are (candidates.c) and how they are chosen (choose.c), what is measured (witness.c), keys (options.c),
+ * which there are (candidates.c) and how they are chosen (choose.c), what is measured (observer.c), keys (options.c),
  * runs (runs.c). */
 #ifndef TEXT_IMAGE_H
 #define TEXT_IMAGE_H
@@ -45,7 +45,7 @@ orw_status open_scenes(experiment *self);
 orw_status check_rewards(experiment *self);
 orw_status make_base(experiment *self);
 orw_status make_readers(experiment *self);
-orw_status foresee_models(void *self); /* for orw_program_look_ahead */
+orw_status check_models(void *self); /* for orw_program_look_ahead */
 /* The network that fine-tuning starts from: the base, or the base with adapters. */
 orw_status make_adapted(experiment *self);
 void close_models(experiment *self);
@@ -74,7 +74,7 @@ orw_status check_prompt_samples(const experiment *self);
 /* ---- choose.c */
 orw_status choose_prompts(experiment *self); /* others; and chosen by the rule unless prompts.file did */
 
-/* ---- witness.c: an observer of samples under prompts, through the judge and all three readers */
+/* ---- observer.c: an observer of samples under prompts, through the judge and all three readers */
 enum {
     JUDGE_RIGHT, /* share of samples that the judge reads as their caption */
     JUDGE_SEEN,  /* of those under seen prompts; held-out ones: NaN where there are none */
@@ -85,15 +85,15 @@ enum {
     SCORES,                         /* mean of each reward */
     FIRST_PROMPT = SCORES + REWARDS /* judge_right of each prompt */
 };
-typedef struct witness {
+typedef struct scene_observer {
     const experiment *self;
     const prompts *of;
     char (*text)[32];
     orw_column *columns;
     orw_observer observer;
-} witness;
-orw_status witness_open(const experiment *self, const prompts *of, witness *made);
-void witness_close(witness *made);
+} scene_observer;
+orw_status scene_observer_open(const experiment *self, const prompts *of, scene_observer *made);
+void scene_observer_close(scene_observer *made);
 
 /* ---- runs.c */
 int evaluation_width(const experiment *self, const prompts *of); /* columns of an evaluation under the prompts */
@@ -108,7 +108,7 @@ typedef struct policy_look {
 orw_status look_at(experiment *self, const policy_look *at, const orw_model *policy, const prompts *of, double *row);
 /* The same under the prompts that are not fine-tuned on, into others/NAME. */
 orw_status look_at_others(experiment *self, const orw_variant *variant, const orw_model *policy);
-/* What the same witness sees in true scenes of the chosen prompts, which samples are to be held against: a line of the
+/* What the same observer sees in true scenes of the chosen prompts, which samples are to be held against: a line of the
  * log. Collective. */
 orw_status look_at_true_scenes(const experiment *self);
 /* A run, of all weights or on adapters, under one of the rewards, into runs/NAME. */

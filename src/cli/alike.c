@@ -6,7 +6,7 @@
 #include "images.h"
 #include "orw/features.h"
 #include "orw/metric.h"
-#include "rewards.h"
+#include "scoring.h"
 
 static const char usage[] =
     "usage: orw alike SAMPLES.h5... --dataset NAME --judge MODEL [--class TEXT] [--set KEY=VALUE]...\n"

@@ -9,7 +9,7 @@
 #include "orw/features.h"
 #include "orw/judge.h"
 #include "orw/metric.h"
-#include "rewards.h"
+#include "scoring.h"
 
 #define ALL_ALIKE "0*brightness"
 

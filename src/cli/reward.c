@@ -1,5 +1,5 @@
 /* reward.c - `orw reward`: what a loop will meet in a reward, before hours are spent on it. */
-#include "rewards.h"
+#include "scoring.h"
 
 #include "orw/metric.h"
 

@@ -1,5 +1,5 @@
 /* score.c - `orw score`: rewards of a data set's images, one line each. */
-#include "rewards.h"
+#include "scoring.h"
 
 #include <limits.h>
 #include <math.h>

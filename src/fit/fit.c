@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "given.h"
+#include "initial_model.h"
 #include "orw/fit.h"
 
 /* The values are written for record(). */

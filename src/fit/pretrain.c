@@ -7,7 +7,7 @@
 #include <sys/stat.h>
 
 #include "flow_matching.h"
-#include "given.h"
+#include "initial_model.h"
 #include "orw/fit.h"
 #include "orw/store.h"
 

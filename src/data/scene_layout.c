@@ -1,4 +1,4 @@
-/* place.c - where the objects of a scene stand, so that its caption is true of it. */
+/* scene_layout.c - where the objects of a scene stand, so that its caption is true of it. */
 #include <math.h>
 
 #include "scene.h"

@@ -1,4 +1,4 @@
-/* witness.c - what is seen in samples under prompts: by the judge, which is never a reward, and by all three readers.
+/* observer.c - what is seen in samples under prompts: by the judge, which is never a reward, and by all three readers.
  */
 #include <math.h>
 #include <stdlib.h>
@@ -22,8 +22,8 @@ ORW_COLUMNS_ALL(SEEN, FIRST_PROMPT);
 /* Of each sample: right, both objects there, the three scores, the judge's features. */
 enum { RIGHT, BOTH, SCORE, FEATURES = SCORE + REWARDS };
 
-static orw_status look(const witness *me, orw_tape *tape, int count, const float *x, const int *conditions, int width,
-                       float *out) {
+static orw_status look(const scene_observer *me, orw_tape *tape, int count, const float *x, const int *conditions,
+                       int width, float *out) {
     const experiment *self = me->self;
     int features = width - FEATURES;
     float *found = malloc((size_t)count * (size_t)(features + 2) * sizeof *found);
@@ -96,7 +96,7 @@ static double mean(const findings *found, int first, int step, int column) {
 }
 
 /* Prompts whose samples are all left out are left out themselves. */
-static void summarise(const witness *me, const findings *found, double *row) {
+static void summarise(const scene_observer *me, const findings *found, double *row) {
     const int P = me->of->count;
     int present[2] = {0, 0}, varied = 0; /* prompts, seen and held out; those of two samples or more */
     double variety = 0, pixels = 0;
@@ -125,7 +125,7 @@ static void summarise(const witness *me, const findings *found, double *row) {
 
 static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, const orw_batch *batch, const float *all,
                           double *row) {
-    const witness *me = context;
+    const scene_observer *me = context;
     int width = FEATURES + orw_detector_width(me->self->judge.network), step = batch->plan.per_shard;
     float *local = malloc(((size_t)batch->local * (size_t)width + 1) * sizeof *local);
     const size_t count = (size_t)batch->plan.batch, widest = batch->D > (size_t)width ? batch->D : (size_t)width;
@@ -143,13 +143,13 @@ static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, c
     return status;
 }
 
-orw_status witness_open(const experiment *self, const prompts *of, witness *made) {
+orw_status scene_observer_open(const experiment *self, const prompts *of, scene_observer *made) {
     size_t count = (size_t)(FIRST_PROMPT + of->count);
-    *made = (witness){.self = self, .of = of};
+    *made = (scene_observer){.self = self, .of = of};
     made->text = calloc((size_t)of->count, sizeof *made->text);
     made->columns = calloc(count, sizeof *made->columns);
     if (!made->text || !made->columns) {
-        witness_close(made);
+        scene_observer_close(made);
         return orw_error(ORW_ERR_SYSTEM, "no memory for %zu columns", count);
     }
     for (int c = 0; c < FIRST_PROMPT; c++) made->columns[c] = fixed[c];
@@ -162,8 +162,8 @@ orw_status witness_open(const experiment *self, const prompts *of, witness *made
     return ORW_OK;
 }
 
-void witness_close(witness *made) {
+void scene_observer_close(scene_observer *made) {
     free(made->text);
     free(made->columns);
-    *made = (witness){0};
+    *made = (scene_observer){0};
 }

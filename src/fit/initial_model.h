@@ -1,6 +1,6 @@
-/* given.h - private: a model from elsewhere in place of a fit. */
-#ifndef ORW_FIT_GIVEN_H
-#define ORW_FIT_GIVEN_H
+/* initial_model.h - private: a model from elsewhere in place of a fit. */
+#ifndef ORW_FIT_INITIAL_MODEL_H
+#define ORW_FIT_INITIAL_MODEL_H
 
 #include "orw/fit.h"
 

@@ -1,6 +1,6 @@
-/* rewards.h - rewards of a data set's images, for the commands that score them. */
-#ifndef ORW_CLI_REWARDS_H
-#define ORW_CLI_REWARDS_H
+/* scoring.h - rewards of a data set's images, for the commands that score them. */
+#ifndef ORW_CLI_SCORING_H
+#define ORW_CLI_SCORING_H
 
 #include "orw/data.h"
 #include "orw/reward.h"

@@ -1,5 +1,5 @@
-/* rewards.c - rewards of a data set's images, for `orw score` and `orw reward`: the keys, the models, the captions. */
-#include "rewards.h"
+/* scoring.c - rewards of a data set's images, for `orw score` and `orw reward`: the keys, the models, the captions. */
+#include "scoring.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,9 +1,9 @@
-/* given.c - a model from elsewhere in place of one that is fitted (base.init, classifier_a.init, ..): one that comes
- * with the source, an imported checkpoint, or any model file of the suite. */
+/* initial_model.c - a model from elsewhere in place of one that is fitted (base.init, classifier_a.init, ..): one that
+ * comes with the source, an imported checkpoint, or any model file of the suite. */
 #include <stdlib.h>
 #include <string.h>
 
-#include "given.h"
+#include "initial_model.h"
 #include "orw/named.h"
 #include "orw/pipeline.h"
 
