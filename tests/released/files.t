@@ -4,6 +4,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 needs xz
 orw=$BUILD/bin/orw
+export ORW="$orw" # for the figures
 one=finetune/runs/orw-alpha0.5-seed1
 digest() { "$orw" info "$1" | grep 'parameters@xxh64' | awk '{ print $2 }' | grep . || echo "no digest of $1"; }
 finetune() { run "$BUILD/bin/finetune" "$version/tiny.conf" "$@"; }
