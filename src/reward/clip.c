@@ -99,7 +99,7 @@ static orw_status read_text(clip *c, orw_tape *tape, const char *text, const kno
     known *fresh = text ? malloc(sizeof *fresh + (size_t)D * sizeof(float) + (size_t)T * sizeof(int32_t)) : NULL;
     *found = NULL;
     if (!fresh) return orw_error(ORW_ERR_SYSTEM, "clip: no memory for a text");
-    *fresh = (known){.T = T, .tokens = (int32_t *)(fresh->vector + D)};
+    *fresh = (known){.T = T, .tokens = (void *)(fresh->vector + D)};
     const orw_status status = look_up(c, tape, text, fresh, found);
     if (*found != fresh) free(fresh);
     return status;

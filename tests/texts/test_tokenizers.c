@@ -18,7 +18,7 @@ static void compare(const json_t *theirs, const char *name, orw_tokenizer_kind k
     orw_tokenizer *tokenizer = NULL;
     size_t equal = 0;
     snprintf(folder, sizeof folder, "%s/tests/texts/fixtures/%s", getenv("ORW_ROOT"), name);
-    const bool absent = strncmp(name, "models/", 7) == 0 && orw_model_by_name(name + 7, folder) != ORW_OK;
+    const bool absent = strncmp(name, "models/", 7) == 0 && orw_model_by_name(basename(name), folder) != ORW_OK;
     if (absent || orw_tokenizer_open(folder, kind, 0, &tokenizer) != ORW_OK) {
         if (absent || strstr(orw_error_text(), "has no SentencePiece"))
             skip(orw_error_text());
