@@ -12,8 +12,9 @@ extern "C" {
 typedef struct orw_tokenizer orw_tokenizer;
 typedef enum orw_tokenizer_kind { ORW_TOKENIZER_SIGLIP, ORW_TOKENIZER_CLIP, ORW_TOKENIZER_T5 } orw_tokenizer_kind;
 
-/* `folder` has spiece.model (CLIP: vocab.json and merges.txt) or tokenizer.json. `vocabulary`: rows of the model's
- * table of tokens; 0: unknown. ORW_ERR_INPUT: files that are missing, damaged, or of another model. */
+/* `folder` has spiece.model (CLIP: vocab.json and merges.txt); for CLIP and T5 tokenizer.json will do. `vocabulary`:
+ * rows of the model's table of tokens; 0: unknown. ORW_ERR_INPUT: files that are missing, damaged, or of another model.
+ */
 orw_status orw_tokenizer_open(const char *folder, orw_tokenizer_kind kind, int vocabulary, orw_tokenizer **tokenizer);
 /* The one in an encoder's folder. */
 orw_status orw_tokenizer_of(const orw_encoder *encoder, orw_tokenizer **tokenizer);

@@ -10,7 +10,8 @@
 
 /* ---------------------------------------------------------------- a model from tokenizer.json ------------------- */
 
-/* transformers 5 saves no spiece.model. That file is a protocol buffer: these are its fields, with their wire types. */
+/* transformers 5 saves T5 without spiece.model. That file is a protocol buffer: these are its fields, with their wire
+ * types. */
 enum { PIECE = 1 << 3 | 2, NORMALISER = 3 << 3 | 2 };
 enum { PIECE_TEXT = 1 << 3 | 2, PIECE_SCORE = 2 << 3 | 5, PIECE_TYPE = 3 << 3, NORMALISER_MAP = 2 << 3 | 2 };
 enum { NORMAL = 1, UNKNOWN = 2 };
@@ -90,8 +91,8 @@ orw_status orw_unigram_open(orw_tokenizer *t, const json_t *whole) {
     char path[ORW_TOKENIZER_PATH], *bytes;
     size_t count;
     ORW_CALL(orw_tokenizer_file(t, "spiece.model", &bytes, &count));
-    if (!bytes && !whole)
-        return orw_error(ORW_ERR_INPUT, "%s: no tokenizer found, expected spiece.model or tokenizer.json", t->folder);
+    if (!bytes && (!whole || t->kind == ORW_TOKENIZER_SIGLIP))
+        return orw_error(ORW_ERR_INPUT, "%s: no tokenizer found, expected spiece.model", t->folder);
     const bool both = bytes && whole;
     snprintf(path, sizeof path, "%s/%s", t->folder, bytes ? "spiece.model" : "tokenizer.json");
     orw_status status = bytes ? ORW_OK : convert(path, whole, &bytes, &count);
