@@ -13,9 +13,11 @@ set title "effective sample size" noenhanced
 set yrange [0:*]
 plot metrics using update:ess with lines linecolor rgb colour(2)
 set title "gradient norm" noenhanced
-set logscale y
 set yrange [*:*]
-plot metrics using update:(column(norm) > 0 ? column(norm) : NaN) with lines linecolor rgb colour(2)
+stats metrics using (column(norm) > 0) nooutput
+moves = STATS_max > 0 # equal weights under the whole control variate leave no gradient
+if (moves) { set logscale y } else { set yrange [0:1] }
+plot metrics using update:(column(norm) > 0 || !moves ? column(norm) : NaN) with lines linecolor rgb colour(2)
 unset logscale y
 set title "distance to the reference" noenhanced
 set yrange [0:*]

@@ -27,7 +27,7 @@ setting_label() {
     case $1 in
         orw) printf 'alpha = %s' "$2" ;;
         control) printf 'no reward (control)' ;;
-        orw-tau*-normalisemean) set -- "${1#orw-tau}" "$2" && printf 'tau = %s, alpha = %s' "${1%-normalisemean}" "$2" ;;
+        orw-tau*-normalisemean) printf 'tau = %.10g, alpha = %s' "$(value_of "$data/runs/$(runs_of "$1" | head -n 1)/provenance.tsv" run.tau)" "$2" ;;
         orw-*) printf '%s, alpha = %s' "${1#orw-}" "$2" ;;
         *) printf '%s, alpha = %s' "$1" "$2" ;;
     esac

@@ -40,9 +40,11 @@ value_at() {
 }
 # judge EXPERIMENT WHAT VALUE RUNS: the mean of so many runs, against MEAN SD N of the published ones on standard input.
 judge() {
-    awk -v e="$1" -v what="$2" -v v="$3" -v runs="$4" -v p="$profile" '
-        BEGIN { split("12.706 4.303 3.182 2.776 2.571 2.447 2.365 2.306 2.262", t, " ") }
-        { m = $1; h = ($3 - 1 in t ? t[$3 - 1] : 2) * $2 * sqrt(1 / runs + 1 / $3) + 1e-4 * (m < 0 ? -m : m)
+    local mean deviation n
+    read -r mean deviation n
+    awk -v e="$1" -v what="$2" -v v="$3" -v runs="$4" -v m="$mean" -v s="$deviation" -v n="$n" \
+        -v t="$(perl -Ianalysis/perl -MOrw::Tables=t_value -e 'print t_value($ARGV[0] - 1)' "$n")" '
+        BEGIN { h = t * s * sqrt(1 / runs + 1 / n) + 1e-4 * (m < 0 ? -m : m)
             in_it = v >= m - h && v <= m + h
             printf "%s\t%s\t%.4g\tpublished %.4g, %s %.4g to %.4g\t%s\n", e, what, v, m, runs == 1 ? "single runs" : runs " seeds", m - h, m + h, in_it ? "inside" : "outside"
             exit !in_it }'
@@ -67,9 +69,7 @@ for list in "$scratch"/published-tables/*/runs.tsv; do
 
     # As long as it was published with: a shorter run could have another rate. A signal ends it at a round's end, with a checkpoint.
     # shellcheck disable=SC2046,SC2086
-    ${MPIRUN:-mpirun $(mpirun_options)} -n "${ranks:-1}" "$build/bin/$experiment" "$conf" --out "$scratch" --set sweep.orw=0 --set "sweep.seeds=$seed" \
-        $(for key in $("$build/bin/$experiment" "$conf" --print-config | sed -n '/^\[sweep\]/,/^\[/s/^\([a-z_]*\) = .*/\1/p'); do
-            case $key in orw | seeds) ;; *) printf -- '--set sweep.%s= ' "$key" ;; esac; done) > "$scratch/$experiment.log" 2>&1 &
+    ${MPIRUN:-mpirun $(mpirun_options)} -n "${ranks:-1}" "$build/bin/$experiment" "$conf" --out "$scratch" --run "$name" > "$scratch/$experiment.log" 2>&1 &
     job=$!
     file=$(printf '%s' "$scratch/$experiment/runs/$name/run.h5") value=''
     while [ -z "$value" ]; do

@@ -70,7 +70,7 @@ draw_cost() {
     if [[ $images = *$'\n'* ]]; then
         ends_of methods_images "reward and images scored" images "images scored by the reward" 1
     else
-        equal="Every run has scored $images images. "
+        equal="Every run shown has scored $images images. "
     fi
     ends_of methods_wall_time "reward and wall time" wall "wall time of training, s" 1
     draw_page page-cost "$subject, by cost: $(basename "$results"), profile $profile" \

@@ -257,7 +257,7 @@ rerun() { # rerun VALUE
 }
 rerun 0.968
 is "$status $(printf '%s' "$out" | cut -f 1,2,5)" "0 target_image${tab}mean reward after 10 rounds, alpha=0${tab}inside" "a number that single runs may give lies inside"
-like "$(cat arguments)" "standard.conf --out .* --set sweep.orw=0 --set sweep.seeds=1 --set sweep.offline=$" "by the published configuration, one run of it"
+like "$(cat arguments)" "standard.conf --out .* --run orw-alpha0-seed1$" "by the published configuration, one run of it"
 exists stopped "and no more of it than is needed"
 rerun 0.972
 is "$status $(printf '%s' "$out" | cut -f 5)" "1 outside" "one that they do not give lies outside"
