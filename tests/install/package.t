@@ -13,7 +13,7 @@ is "$status" 0 "dpkg-buildpackage"
 [ "$status" -eq 0 ] || tap_show said "$err"
 is "$(dpkg-deb --field orw_*.deb Version)" "$(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff")" "the package is of this version"
 like "$(dpkg-deb --field orw_*.deb Depends)" 'libhdf5-openmpi.*libopenblas.*openmpi-bin.*gnuplot' "and asks for libraries, launcher and gnuplot"
-like "$(dpkg-deb --contents liborw-dev_*.deb)" 'usr/lib/pkgconfig/orw.pc' "the library has its own"
+like "$(dpkg-deb --contents liborw-dev_*.deb)" 'usr/lib/[^/]*/pkgconfig/orw.pc' "the library has its own"
 
 # Not below the test's folder, which only its owner may enter.
 place=$(mktemp -d)
