@@ -44,6 +44,7 @@ drawn_of() {
 # frontier_of NAME TITLE Y COLUMN LOGARITHMIC: Y numbers the axes of compare.pl: reward, distance, diversity, judge.
 frontier_of() {
     local most
+    [ -n "$(words_of frontiers 1)" ] || return 0 # no method has raised the reward
     read -r _ most <<< "$(limits_of "$4")"
     drawn_of frontiers frontier "$1" "$2" "Each method with the setting that is nearest to the base model there; interpolated between evaluations" \
         "xlabel=mean reward" "ylabel=$(named "$4")" "y=$((2 + 3 * $3))" "xlimits=$(limits_of_axis 0)" "most=$most" "logarithmic=$5"
