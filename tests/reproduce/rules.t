@@ -51,7 +51,7 @@ like(whole($_, 'C1', sweep('orw', first => 1000))->{mark}, qr/after the results/
 is(whole(1, 'C1', sweep('orw', first => 1001))->{mark}, undef, 'fresh seeds lift the mark');
 
 my @plain = (variate => 0, keys => [qw(weight.control_variate finetune.rate)]);
-is(by_loss('C1', sweep('orw')), 'not tested / reproduced', "runs with the control variate say nothing of the paper's loss");
+is(by_loss('C1', sweep('orw'), sweep('orw-rate1e-4', keys => ['finetune.rate'])), 'not tested / reproduced', "runs with the control variate say nothing of the paper's loss");
 is(by_loss('C1', sweep('orw', variate => 0)), 'reproduced / not tested', 'nor the other way round');
 is(by_loss('C1', sweep('orw'), sweep('orw-control_variate0-rate1e-4', @plain, alike => 9)), 'suspect / reproduced', 'both in one folder');
 my @offline = ([ 'offline', 0, reward => 0.7 ], [ 'offline-tau10', 0, tau => 10, reward => 0.8 ]);
