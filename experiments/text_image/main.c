@@ -24,6 +24,10 @@ static const char *const stages[] = {ORW_STAGE_BASE, "dual_encoder",    "detecto
 
 static orw_status run_swept(void *context, const orw_variant *variant) {
     const char *reward = orw_config_text(variant->config, "reward");
+    const int rank = orw_config_int(variant->config, "lora.rank"),
+              width = orw_config_int(variant->config, "model.trunk_width");
+    if (orw_config_bool(variant->config, "run.adapters") && rank > width)
+        return orw_error(ORW_ERR_INPUT, "lora.rank: found %d, expected 1 .. %d (model.trunk_width)", rank, width);
     bool known = is_main_reward(context, variant->config);
     for (int r = 0; r < REWARDS; r++) known = known || strcmp(reward, reward_names[r]) == 0;
     if (known) return run_one(context, variant);

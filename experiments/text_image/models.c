@@ -12,11 +12,8 @@ static orw_status check_early(experiment *self) {
     orw_method method;
     char name[64];
     const char *path = orw_config_text(config, "prompts.file");
-    int rank = orw_config_int(config, "lora.rank"), width = orw_config_int(config, "model.trunk_width");
     int seen = orw_config_int(config, "prompts.seen"), held_out = orw_config_int(config, "prompts.held_out");
     int candidates = orw_config_int(config, "prompts.candidates"), batch = orw_config_int(config, "finetune.batch");
-    if (*orw_config_raw(config, "also.lora") && rank > width)
-        return orw_error(ORW_ERR_INPUT, "lora.rank: found %d, expected 1 .. %d (model.trunk_width)", rank, width);
     if (*path) {
         ORW_CALL(read_prompts(self, path));
         seen = self->chosen.seen;

@@ -134,7 +134,7 @@ static orw_status depend_on_classes(orw_experiment *self) {
     const char *watched = orw_config_text(self->program->config, "evaluate.rewards");
     const bool told = strstr(reward, "command:") || strstr(reward, "plugin:") || strstr(watched, "command:") ||
                       strstr(watched, "plugin:");
-    const char *names = orw_dictionary_get(self->program->about, "classes.classes");
+    const char *names = orw_dictionary_get(self->program->about, "data.classes");
     const char *shown = orw_dictionary_get(self->program->about, "data.shown");
     char digest[2][ORW_SHA256_TEXT] = {"", ""};
     if (!told || (!names && !shown)) return ORW_OK;
@@ -155,8 +155,7 @@ static orw_status tell_conditioned(orw_experiment *self) {
         always = orw_always_conditioned(about);
     }
     orw_dictionary_destroy(&about);
-    return status == ORW_OK && always ? orw_dictionary_set(self->program->about, "classes.conditioned", "always")
-                                      : status;
+    return status == ORW_OK && always ? orw_dictionary_set(self->program->about, "data.conditioned", "always") : status;
 }
 
 static orw_status load(orw_experiment *self) {

@@ -8,7 +8,7 @@ use warnings;
 use Exporter 'import';
 use Orw::Tables qw(read_list read_provenance);
 use Orw::Text qw(quoted warning);
-our @EXPORT_OK = qw(is_folder run_of conditions_of keys_of odd_ones listed_runs other_settings data_set provenance_of);
+our @EXPORT_OK = qw(is_folder run_of conditions_of odd_ones listed_runs other_settings data_set provenance_of);
 
 our $EXPECTED_FOLDER = 'expected a folder named by letters, digits and . _ + -';
 our $EXPECTED = 'expected run.setting, run.alpha and run.seed of a run in its provenance';
@@ -149,13 +149,6 @@ sub other_settings {
 }
 
 sub settings_in { return (settings_of({ map { @$_ } provenance_of(@_) }))[0] }
-
-# KEY => value of what the runs of a setting have from their group: weight.tau => 10.
-sub keys_of {
-    my ($data, $setting) = @_;
-    my ($run) = grep { $_->{method} eq $setting } listed_runs($data) or return;
-    return map { $_->[0] =~ /\Arun\.(\w+\.\w+)\z/ ? ($1 => $_->[1]) : () } provenance_of($data, $run);
-}
 
 # The name of what was learnt from, by a data.train of the provenance.
 sub data_set {
