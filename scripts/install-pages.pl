@@ -60,7 +60,7 @@ for my $page (map { "$folder/$_" } @pages) {
         } elsif ($is_block) {
             $line = in_block($line);
         } else {
-            $line =~ s/`([^`]+)`/in_sentence("$1")/ge unless $line =~ /source tree/;
+            $line =~ s{`([^`]+)`|(?<= )(data/fetch)(?= )}{in_sentence("$+")}ge unless $line =~ /source tree/;
             $line =~ s/(!?\[([^]]*)\]\(([^)\s]+)\))/link_or_text($page, "$1", "$2", "$3")/ge;
         }
     }

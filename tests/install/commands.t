@@ -77,6 +77,16 @@ cp "$share/data/models/mnist-classifier_a.h5" "$downloads/models/fetched.h5"
 run "$orw" info fetched
 is "$status" 0 "where the programs look: $err"
 
+# ---- an experiment of one's own, whose paths count from here even for the script of the source tree
+
+mkdir mine
+"$orw" export --images pictures/ sprites:1:64 2> /dev/null
+sed 's/^set = sprites/set = folder:pictures/; s/^updates = 40/updates = 10/' "$share/experiments/finetune/smoke.conf" > mine/try-1.conf
+printf '\n[experiment]\nname = bright\n' >> mine/try-1.conf
+run "$ORW_ROOT/reproduce.sh" run --conf mine/try-1.conf --run orw-alpha0-seed1 --np 1 --quiet
+is "$status $(cd results/try_1/bright/runs && echo orw-*)" "0 orw-alpha0-seed1" "--conf and --run: $err"
+fails "no.key" "its faults are named before any work" "$orw" reproduce run --conf mine/try-1.conf --set no.key=1
+
 # ---- orw submit, with a SLURM that runs each job at once, from a copy of its script, and a launcher that only takes notes
 
 mkdir slurm
