@@ -50,7 +50,8 @@ def theirs(samples: int, compiled: bool, layout: torch.memory_format) -> float:
 
     @torch.no_grad()
     def draw(steps: int) -> torch.Tensor:
-        x, last = torch.randn(SHARD, 3, 32, 32).contiguous(memory_format=layout), None
+        x = torch.randn(SHARD, 3, 32, 32).contiguous(memory_format=layout)
+        last: torch.Tensor | None = None
         for k in range(steps):
             v = policy(torch.full((SHARD,), k / steps), x)
             x, last = x + (v if last is None else 1.5 * v - 0.5 * last) / steps, v

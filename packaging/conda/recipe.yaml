@@ -1,5 +1,6 @@
 # make dist && rattler-build build --recipe packaging/conda --output-dir ../conda
 # With ORW_GIT=ADDRESS the source is that repository instead of the tarball.
+# Begin with an empty output folder: rattler-build keeps an earlier tarball of the same name there, and would build that one.
 # conda-forge has neither inih nor Random123: they are taken from the prefix ORW_EXTRAS (default /usr) and compiled in.
 context:
   version: 0.2.0

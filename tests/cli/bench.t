@@ -125,8 +125,9 @@ fails "clock: 'sun', expected wall or cpu" "another clock" "$orw" bench --clock 
 fails "precision: 'f16', expected f32 or bf16" "another precision" "$orw" bench --precision f16
 fails "unknown option '--filtre', the nearest one is '--filter'" "a misspelt option" "$orw" bench --filtre x
 fails "'unet' is one argument too many" "an operand" "$orw" bench unet
-# (Open MPI has files of its own there.)
-run env OMPI_MCA_orte_tmpdir_base="$PWD" TMPDIR=/dev/null "$orw" bench --filter loop --batch 2
+# (Open MPI has files of its own there, unless a launcher gives it a place.)
+# shellcheck disable=SC2086
+run $ORW_MPIRUN -n 1 env TMPDIR=/dev/null "$orw" bench --filter loop --batch 2
 is "$status" 2 "no place for the loop's run is an error"
 like "$err" "/dev/null: no temporary directory can be made there" "and it is said"
 done_testing

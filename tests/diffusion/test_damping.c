@@ -87,13 +87,12 @@ static void check(const char *prediction, double end, double factor) {
        "%s: at t = %g the variance is %.3g times that at 0.5, weighted %.3g", prediction, end, plain / middle,
        damped / middle);
     ok(variance(&s, 0.5, 4) == middle, "%s: the middle keeps its weight", prediction);
-    orw_tensor *(*const velocities[])(orw_terms *) = {orw_terms_v, orw_terms_u, orw_terms_v_ref};
     for (int k = 0; k < 3; k++) {
         orw_terms terms = terms_at(&s, 0, end, NO_LIMIT);
-        const double whole = velocities[k](&terms)->data[3];
+        orw_tensor *(*of)(orw_terms *) = k == 0 ? orw_terms_v : k == 1 ? orw_terms_u : orw_terms_v_ref;
+        const double whole = of(&terms)->data[3];
         terms = terms_at(&s, 0, end, 4);
-        ok(fabs(velocities[k](&terms)->data[3] / whole / factor - 1) < 1e-4, "%s: velocity %d is times %g", prediction,
-           k, factor);
+        ok(fabs(of(&terms)->data[3] / whole / factor - 1) < 1e-4, "%s: velocity %d is times %g", prediction, k, factor);
     }
     close_subject(&s);
 }

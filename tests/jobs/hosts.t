@@ -47,7 +47,6 @@ is $? 0 "a run on one host"
 # What reproduce.sh and jobs set, but in less time.
 OMPI_MCA_oob_tcp_keepalive_time=1 OMPI_MCA_oob_tcp_keepalive_intvl=1 OMPI_MCA_oob_tcp_keepalive_probes=2
 export OMPI_MCA_oob_tcp_keepalive_time OMPI_MCA_oob_tcp_keepalive_intvl OMPI_MCA_oob_tcp_keepalive_probes
-. "$ORW_ROOT/scripts/attend.sh" # gives them to Open MPI 5 as well
 # shellcheck disable=SC2086
 ./two-hosts "$program" "$config" $tiny --out two > two.log 2>&1 &
 job=$!
