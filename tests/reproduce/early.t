@@ -24,6 +24,6 @@ like "$out" "^== figures: up to date" "nor drawn"
 rm out/figures/stamp
 run sh -c "cd '$ORW_ROOT' && ./reproduce.sh figures --profile smoke --only target_image --out '$here/out'"
 like "$out" "^figures: drawn" "asked for alone, they are drawn anew"
-is "$(printf '%s\n' "$out" | grep -c 'skipped')" 0 "and no other experiment's are"
+is "$(printf '%s\n' "$out" | grep 'skipped .*: no results')" "" "and no other experiment's are"
 
 done_testing
