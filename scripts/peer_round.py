@@ -54,7 +54,7 @@ def theirs(samples: int, compiled: bool, layout: torch.memory_format) -> float:
         last: torch.Tensor | None = None
         for k in range(steps):
             v = policy(torch.full((SHARD,), k / steps), x)
-            x, last = x + (v if k == 0 else 1.5 * v - 0.5 * last) / steps, v
+            x, last = x + (v if last is None else 1.5 * v - 0.5 * last) / steps, v
         return x.clamp(-1, 1)
 
     def one_round(count: int, steps: int, updates: int) -> float:
