@@ -96,7 +96,11 @@ sub cached {
             $sum =~ /^[0-9a-f]{64}$/ ? (sha256 => $sum) : $sum =~ /^[0-9a-f]{40}$/ ? (blob => $sum) : () };
     };
     find({ wanted => $note, no_chdir => 1 }, $snapshot) if -d $snapshot;
-    return @files ? { repository => $repository, revision => $revision, files => \@files } : ();
+    my %shards;
+    $_->{path} =~ /^(.*)-\d+-of-(\d+)\.safetensors$/ and ($shards{$1} //= $2)-- for @files;
+    return if !@files || any { $_ } values %shards;
+    print "$repository: the Hub gives no list of its files; those in the cache are taken, which may not be all\n";
+    return { repository => $repository, revision => $revision, files => \@files };
 }
 
 sub listed {

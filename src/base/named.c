@@ -54,8 +54,21 @@ orw_status orw_model_by_name(const char *name, char path[ORW_OUTPUT]) {
     return orw_error(ORW_ERR_INPUT, "%s.h5: not found: expected it in one of %s", name, places);
 }
 
+/* A folder of pictures may be called like a model; a model's own has one of these. */
+static bool holds_model(const char *folder) {
+    static const char *const signs[] = {
+        "config.json", "model_index.json", "adapter_config.json", "pytorch_lora_weights.safetensors",
+        "unet",        "transformer"};
+    char path[ORW_OUTPUT];
+    for (size_t i = 0; i < sizeof signs / sizeof *signs; i++)
+        if (snprintf(path, sizeof path, "%s/%s", folder, signs[i]) < (int)sizeof path && orw_file_exists(path))
+            return true;
+    return false;
+}
+
 orw_status orw_model_locate(const char *text, char path[ORW_OUTPUT]) {
-    if (!orw_file_exists(text) && (orw_model_is_bare_name(text) || is_repository(text))) {
+    const bool here = is_folder(text) ? holds_model(text) : orw_file_exists(text);
+    if (!here && (orw_model_is_bare_name(text) || is_repository(text))) {
         if (find_model(text, path)) return ORW_OK;
         if (can_be_fetched(text)) return refuse_unfetched(text);
     }

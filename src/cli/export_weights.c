@@ -6,6 +6,7 @@
 
 #include "cli.h"
 #include "diffusers.h"
+#include "images.h"
 
 static const char usage[] =
     "usage: orw export-weights MODEL.h5 OUT.safetensors [--adapters | --peft | --merge] [--config CONFIG.json] [--base "
@@ -67,7 +68,7 @@ static bool wants_folder(const request *r) {
 static orw_status choose_places(request *r) {
     if (wants_folder(r))
         return r->config ? orw_error(ORW_ERR_INPUT, "--config: not with a folder, %s, which has its own", r->out)
-                         : ORW_OK;
+                         : orw_cli_images_place(r->out, r->path, r->out_place);
     const char *const inputs[] = {r->path, r->base ? r->base : r->path, NULL};
     ORW_CALL(orw_cli_output(r->out, inputs, r->out_place));
     if (!r->config) return ORW_OK;

@@ -74,4 +74,6 @@ kill $hub && wait $hub 2> /dev/null
 rm -r data
 arrives "offline, too"
 refused "offline?" "offline without a cache" gated/net
+rm -r data && touch $cache/snapshots/abc/model-00001-of-00002.safetensors
+refused "offline?" "or with one that lacks a shard"
 done_testing

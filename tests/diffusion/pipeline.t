@@ -12,7 +12,7 @@ for name in noise v image; do
     like "$("$orw" export-weights $name.h5 $name/)" "digest ${imported:-none}$" "$name: folder and model file are one model"
     is "$("$orw" info $name | digest)" "$imported" "$name: what is exported has the same options, names and bits"
 done
-fails "expected a new or an empty folder" "a folder is not written over" "$orw" export-weights v.h5 noise/
+fails "expected an empty folder" "a folder is not written over" "$orw" export-weights v.h5 noise/
 is "$(echo noise*)" "noise noise.h5" "and nothing is left"
 fails "a folder is written for a diffusion model" "no pipeline of a flow" "$orw" export-weights sprites flow/
 
@@ -34,10 +34,10 @@ mv bad/$weights bad/unet/diffusion_pytorch_model.bin && refused "convert it in P
 rm -r bad/scheduler && refused "no scheduler_config.json"
 is "$(echo bad*)" bad "nothing was written"
 
-mkdir -p mine/models && cp -r "$here/noise" mine/models/tiny && touch mine/models/later.files
+mkdir -p tiny mine/models && cp -r "$here/noise" mine/models/tiny && touch mine/models/later.files
 export ORW_DATA="$PWD/mine"
 "$orw" sample tiny named.npy --count 2 -- 2> /dev/null && "$orw" sample noise.h5 file.npy --count 2 2> /dev/null && cmp named.npy file.npy
-report $? "a name draws what the imported file does"
+report $? "a name draws what the imported file does, beside an empty folder of that name"
 fails "data/fetch later" "a model that is not there yet" "$orw" sample later x.npy
 tune() { "$@" "$ORW_ROOT/experiments/finetune/smoke.conf" --quiet --set base.init=tiny --set finetune.rounds=2 --set data.size=$size; }
 size=16

@@ -4,7 +4,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
 data=${ORW_DATA:-$ORW_ROOT/data}
-images=$(find "$data/cifar10/" -name test.bin -o -name test_batch.bin 2> /dev/null | head -n 1)
+images=$(find "${ORW_PHOTOGRAPHS:-$data}/cifar10/" -name test.bin -o -name test_batch.bin 2> /dev/null | head -n 1)
 [ -d "$data/models/dinov2-small" ] || skip_all "no weights: data/fetch dinov2-small"
 [ -n "$images" ] || skip_all "no photographs: data/fetch cifar10"
 part() { # part FIRST COUNT NOISE: records, with uniform noise of up to NOISE levels either way
