@@ -186,11 +186,14 @@ is_profile() (
 
 # Where none is named: that of the results whose figures are asked for, else quick.
 profile_of_results() {
-    local times=$out/times.tsv found=''
+    local times=$out/times.tsv found='' about
     case $out in /*) ;; *) times=$called_from/$times ;; esac
     if [ "${stages[*]}" = figures ]; then # jobs/submit.sh writes lines of its own: orw-PROFILE-EXPERIMENT-runs
         found=$({ awk -F '\t' '!/^#/ && $2 ~ /^run/ { print $3 }' "$times"
             cut -f 3 "$(dirname "$times")/jobs/submitted.tsv" | cut -d - -f 2; } 2> /dev/null | sort -u) || true
+        for about in "${times%/*}"/*/experiment.tsv; do # `orw run` notes no times
+            [ ! -f "$about" ] || found=${found:-own}
+        done
     fi
     case $found in
         '') printf quick ;;

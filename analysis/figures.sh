@@ -36,6 +36,22 @@ case $ORW in /*) ;; *) ORW=$root/$ORW ;; esac
 . "$root/analysis/runs.sh"
 . "$root/analysis/afterwards.sh"
 
+# The experiment's figures and tables, from OUT/figures.
+drawn_files() (
+    cd "$out/figures"
+    find "$experiment" "data/$experiment" ! -type d ! -name own-files.txt ! -path $'*\n*' | sort
+)
+
+# What a user's figures.sh has made stays where that script is not at hand to make it again.
+remove_drawn() {
+    if [[ -z ${ORW_EXPERIMENT:-} && -s $data/own-files.txt && -d $figures && -d $results ]]; then
+        drawn_files | comm -23 - <(sort "$data/own-files.txt") | (cd "$out/figures" && xargs -d '\n' rm -f --)
+        say "kept your own figures of $experiment as they were; --conf FILE draws them anew"
+    else
+        rm -rf "$figures" "$data"
+    fi
+}
+
 draw_experiment() {
     mkdir -p "$figures" "$data"
     [ ! -d "$results/published" ] || cp -R "$results/published/." "$data" # scripts/beside-published.sh; tables of one's own replace them
@@ -62,7 +78,7 @@ for found in "$root"/analysis/*/figures.sh "$out"/*/experiment.tsv; do
     results=$out/$experiment
     figures=$out/figures/$experiment
     data=$out/figures/data/$experiment
-    [ "${wanted#*/}" ] || rm -rf "$figures" "$data" # and nothing that others keep beside them
+    [ "${wanted#*/}" ] || remove_drawn # and nothing that others keep beside them
     if [ -d "$results" ]; then
         # Experiments side by side, as many as there are cores.
         if [ $at_work -ge "$cores" ]; then

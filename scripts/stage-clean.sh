@@ -24,8 +24,9 @@ clean_replaced() {
 # What analysis/figures.sh and the report have made, and nothing that others keep beside it.
 clean_figures() {
     local name
-    for name in "$root"/analysis/*/figures.sh; do
+    for name in "$root"/analysis/*/figures.sh "$out"/*/experiment.tsv; do
         name=$(basename "$(dirname "$name")")
+        [[ $name =~ ^[a-z][a-z0-9_-]*$ && $name != data ]] || continue
         rm -rf "$out/figures/$name" "$out/figures/data/$name"
     done
     rm -f "$out/figures/stamp" "$out/report.html" "$out/claims.tsv"

@@ -20,13 +20,16 @@ finetune_grids() {
 # Of an experiment with a name of its own: a curve for each column that it claims something of, and the figures.sh in its folder. That folder is
 # named by the caller, never by the results: looking at another's results runs no script of theirs.
 draw_own() {
-    local column
+    local column files_before_own
     for column in $(value_of "$results/experiment.tsv" claims | tr , '\n' | awk '$1 ~ /^[a-z][a-z0-9_]*$/ { print $1 }' | sort -u); do
         case $column in reward_mean | distance | pairwise_variance | sliced_w2_images) continue ;; esac
         draw_bands "${column}_vs_update" "$column" "$column" "$column" evaluation update "$update" "" "$(base_level "$column")" "${settings[@]}"
     done
+    [ -n "${ORW_EXPERIMENT:-}" ] && [ -f "$ORW_EXPERIMENT/figures.sh" ] || return 0
+    files_before_own=$(drawn_files)
     # shellcheck disable=SC1091
-    [ -z "${ORW_EXPERIMENT:-}" ] || [ ! -f "$ORW_EXPERIMENT/figures.sh" ] || . "$ORW_EXPERIMENT/figures.sh"
+    . "$ORW_EXPERIMENT/figures.sh"
+    drawn_files | comm -23 - <(printf '%s\n' "$files_before_own") >> "$data/own-files.txt" # for remove_drawn
 }
 
 draw_finetune() {

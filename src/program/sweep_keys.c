@@ -105,8 +105,24 @@ orw_status orw_sweep_of_one_run(orw_config *config) {
     return ORW_OK;
 }
 
+/* A method that --set adds has the axes of the file's [run.orw], as sweep.over holds for all methods. */
+static orw_status inherit_axes(orw_config *config, const char *method) {
+    const joined section = join("run.", method), alphas = join("sweep.", method);
+    if (!*text_of(config, alphas.text) || !orw_config_is_set(config, alphas.text) ||
+        orw_config_line_find(config, section.text, ""))
+        return ORW_OK;
+    for (int i = 0; orw_config_line_at(config, i); i++) {
+        orw_config_line line = *orw_config_line_at(config, i);
+        if (!line.in_file || strcmp(line.section, "run.orw") != 0 || !strchr(line.name, '.')) continue;
+        line.section = section.text;
+        ORW_CALL(orw_config_keep(config, line));
+    }
+    return ORW_OK;
+}
+
 orw_status orw_sweep_override(orw_config *config) {
     int i = 0;
+    for (int m = 0; orw_method_name(m); m++) ORW_CALL(inherit_axes(config, orw_method_name(m)));
     while (orw_config_line_at(config, i)) i++;
     while (i-- > 0) { /* from the end, as lines go */
         const orw_config_line *line = orw_config_line_at(config, i);

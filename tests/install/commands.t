@@ -87,6 +87,19 @@ run "$ORW_ROOT/reproduce.sh" run --conf mine/try-1.conf --run orw-alpha0-seed1 -
 is "$status $(cd results/try_1/bright/runs && echo orw-*)" "0 orw-alpha0-seed1" "--conf and --run: $err"
 fails "no.key" "its faults are named before any work" "$orw" reproduce run --conf mine/try-1.conf --set no.key=1
 
+mkdir alone
+cp -R results/try_1/bright alone
+# shellcheck disable=SC2016 # a line of a script
+echo 'draw_bands extra Extra reward reward_mean evaluation update update "" "" "${settings[@]}"' > mine/figures.sh
+ORW_EXPERIMENT=$PWD/mine "$share/analysis/figures.sh" alone try_1 bright/extra > extra.log
+touch alone/figures/bright/stale.svg
+run "$orw" report alone
+is "$status $(echo "$out" | grep -c 'draws them anew') $(find alone -name extra.svg -o -name stale.svg)" "0 1 alone/figures/bright/extra.svg" \
+    "orw report keeps one's own figures, and says so: $err"
+is "$(grep -o 'report, profile [a-z]*' alone/report.html | sort -u)" "report, profile own" "and names no profile of the suite"
+run "$orw" reproduce clean --conf mine/try-1.conf --out alone
+is "$status $(find alone -name bright)" "0 alone/bright" "clean removes them and leaves the runs"
+
 # ---- orw submit, with a SLURM that runs each job at once, from a copy of its script, and a launcher that only takes notes
 
 mkdir slurm

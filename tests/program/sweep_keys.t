@@ -54,4 +54,10 @@ refused "sweep.only=nft=0 | nft=0" "found the run nft-alpha0-seed1 a second time
 refused "sweep.beside=tau=3 | orw=0 tau=1" "sweep.beside: 'tau=3': found no method"
 refused sweep.beside=orw "sweep.beside: 'orw': found 'orw', expected METHOD=ALPHAS"
 refused "sweep.beside=orw=0 taw=4" "sweep.beside: 'orw=0 taw=4': unknown key 'sweep.taw'"
+
+# ---- an added method has the axes of the file
+printf '[sweep]\norw = 0\ntau = 2, 3\nseeds = 1\n' > old.conf
+printf '[run]\nseeds = 1\n[run.orw]\nmethod = orw\nweight.tau = 2, 3\n' > new.conf
+makes "raft-tau2-alpha1-seed1 raft-tau3-alpha1-seed1" sweep.orw= sweep.raft=1
+makes "orw-tau5-alpha0-seed1 raft-tau5-alpha1-seed1" sweep.raft=1 sweep.tau=5
 done_testing
