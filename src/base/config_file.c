@@ -90,16 +90,30 @@ static char *next_line(char *buffer, int capacity, void *stream) {
     return state->status == ORW_OK ? buffer : NULL;
 }
 
+/* The quote that closes the value's first character, if only blanks part it from the comment; else NULL. */
+static const char *final_quote(char *value, const char *comment) {
+    const char *closing = *value == '"' || *value == '\'' ? orw_text_closing_quote(value) : NULL;
+    if (!closing) return NULL;
+    const char *after = closing + 1;
+    while (orw_text_blank(after)) after += orw_text_blank(after);
+    return after == comment ? closing : NULL;
+}
+
+/* What an alias takes has no declared type: it counts as a list if it looks like numbers, else as a text. */
+static orw_option guess_option(const char *key, const char *value, const char *comment) {
+    const bool numbers = value + strspn(value, "0123456789+-.eE, \t") >= comment;
+    return (orw_option){.key = key, .type = numbers ? ORW_REALS : ORW_TEXT};
+}
+
 /* The value of the line at hand, without its comment and without quotes around the whole of it. */
 static orw_status assign(ini_state *state, const setting *target, const char *origin, const char *key) {
     char *value = state->value;
     while (orw_text_blank(value)) value += orw_text_blank(value);
-    const bool quoted = *value == '"' || *value == '\'';
-    if (target && !quoted) ORW_CALL(orw_config_check_comment(target->option, origin, value, state->comment));
+    const char *closing = final_quote(value, state->comment);
+    const orw_option option = target ? *target->option : guess_option(key, value, state->comment);
+    if (!closing) ORW_CALL(orw_config_check_comment(&option, origin, value, state->comment));
     *state->comment = '\0';
-    value = orw_text_trim(value);
-    const char *closing = quoted ? orw_text_closing_quote(value) : NULL;
-    if (closing && !closing[1]) value = orw_text_unquote(value, closing);
+    value = closing ? orw_text_unquote(value, closing) : orw_text_trim(value);
     return orw_config_assign(state->config, origin, key, value);
 }
 
