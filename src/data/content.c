@@ -121,14 +121,13 @@ static orw_status name_classes(orw_dataset *dataset, const char *from, int class
     if (classes > ORW_MOST_CLASSES)
         return orw_error(ORW_ERR_INPUT, "%s: %d classes, expected at most %d; captions.tsv takes more", from, classes,
                          ORW_MOST_CLASSES);
-    dataset->nouns = calloc((size_t)classes, sizeof *dataset->nouns);
-    if (!dataset->nouns) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d classes", from, classes);
-    for (int c = 0; c < classes; c++) {
+    for (int c = 0; c < classes; c++)
         if (strlen(names[c]) >= ORW_NOUN_BYTES)
             return orw_error(ORW_ERR_INPUT, "%s: class '%s' has a name of %zu bytes, expected at most %d", from,
                              names[c], strlen(names[c]), ORW_NOUN_BYTES - 1);
-        snprintf(dataset->nouns[c], ORW_NOUN_BYTES, "%s", names[c]);
-    }
+    dataset->nouns = calloc((unsigned)classes, sizeof *dataset->nouns);
+    if (!dataset->nouns) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d classes", from, classes);
+    for (int c = 0; c < classes; c++) snprintf(dataset->nouns[c], ORW_NOUN_BYTES, "%s", names[c]);
     return ORW_OK;
 }
 

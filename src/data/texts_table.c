@@ -10,6 +10,8 @@ typedef struct header {
     int width, names; /* cells, and those of them that are not empty; 0: there is no header */
     int file, text;   /* columns, by their names; -1: none is called so, or two are */
     bool numbered;    /* the first column has no name: pandas and R count the rows in it */
+    bool by_id;       /* the column of files is called "id" or the like, and may only count the rows */
+    int filled;       /* the column that had the text in the last row; -1: no row yet */
 } header;
 
 static int column_called(const orw_rows *row, const char *names) {
@@ -28,7 +30,9 @@ static header header_of(const orw_texts *t, const orw_rows *row) {
     header h = {.width = row->count,
                 .file = column_called(row, ORW_FILE_COLUMNS),
                 .text = column_called(row, t->columns),
-                .numbered = !*row->cells[0]};
+                .numbered = !*row->cells[0],
+                .filled = -1};
+    h.by_id = h.file == column_called(row, "image_id|id");
     for (int c = 0; c < row->count; c++) h.names += *row->cells[c] != '\0';
     return h;
 }
@@ -37,6 +41,9 @@ static header header_of(const orw_texts *t, const orw_rows *row) {
  * are expected: the label 7 is not 7.png. */
 static int column_of_files(const orw_texts *t, const orw_rows *row, const header *h) {
     const int expected = h->file >= 0 ? h->file : h->numbered + (h->text == h->numbered);
+    const char *called = h->file >= 0 && h->file < row->count ? row->cells[h->file] : NULL;
+    if (called && (orw_is_picture_name(called) || (!h->by_id && orw_folder_index_find(t->index, called, true) >= 0)))
+        return h->file;
     for (int c = 0; c < row->count; c++)
         if (orw_folder_index_find(t->index, row->cells[c], false) >= 0) return c;
     if (row->count < 2 || expected >= row->count) return -1;
@@ -46,7 +53,8 @@ static int column_of_files(const orw_texts *t, const orw_rows *row, const header
     return orw_is_picture_name(cell) || (stems && orw_folder_index_find(t->index, cell, true) >= 0) ? expected : -1;
 }
 
-static orw_status take_row(orw_texts *t, const orw_rows *row, const header *h, int files) {
+static orw_status take_row(orw_texts *t, const orw_rows *row, header *h, int files) {
+    const bool aligned = row->separator == '\t' && h->names <= 2; /* by as many tabs as it takes */
     const bool by_name = h->text >= 0 && h->text != files && h->names > 2;
     const char *name = files < row->count ? row->cells[files] : "";
     char none[] = "", *text = none;
@@ -55,18 +63,20 @@ static orw_status take_row(orw_texts *t, const orw_rows *row, const header *h, i
                          row->separator == '\t' ? "a tab" : "the separator of the other lines");
     for (int c = h->numbered; c < row->count; c++) {
         if (c == files || !*row->cells[c] || (by_name && c != h->text && c < h->width)) continue;
-        if (*text || (by_name && c >= h->width))
+        const bool moved = !aligned && h->filled >= 0 && c != h->filled;
+        if (*text || moved || (by_name && c >= h->width))
             return orw_error(ORW_ERR_INPUT,
                              "%s: line %d: more columns than a file and a text: expected quotes around a text with the "
                              "separator in it, or a header that names all columns, one of them '%.*s'",
                              t->path, row->line, (int)strcspn(t->columns, "|"), t->columns);
         text = row->cells[c];
+        h->filled = c;
     }
     return orw_texts_put(t, row->line, orw_folder_index_find(t->index, name, !orw_is_picture_name(name)), name, text);
 }
 
 orw_status orw_texts_of_table(orw_texts *t, char *text, bool named) {
-    header h = {.file = -1, .text = -1};
+    header h = {.file = -1, .text = -1, .filled = -1};
     int files = -1;
     orw_rows row;
     for (orw_rows_begin(&row, text); orw_rows_next(&row);) {

@@ -88,26 +88,37 @@ static const struct {
     {"a name among numbers", "labels.tsv", "1.png\t7\n" E "\tl2\n", "0=7|1=l2", "line 2: 'l2' is no plain number"},
     {"capitals", "labels.tsv", "1.png\tcat\n" E "\tCat\n", "1=cat|0=Cat", "'Cat' and 'cat'"},
     {"a gap among numbers", "labels.tsv", "1.png\t7\r\r\n" E "\t#N/A\r\r\n", NULL, "line 2: found '#N/A'"},
-    {"an empty cell", "labels.csv", "file,label,note\n1.png,,x\n", NULL, "line 2: '1.png' has a text of 0 bytes"},
-    {"a column twice", "labels.csv", "file,label,label\n1.png,1,2\n", NULL, "more columns"},
-    {"Windows-1252", "labels.csv", "1.png,7\n\xe9.png,12\n", NULL, "line 2: is in another encoding"},
-    {"a workbook", "labels.csv", "PK\3\4", NULL, "is a workbook"},
+    {"an empty cell", "labels.csv", "file,label,note\n1.png,,x\n", "", "line 2: '1.png' has a text of 0 bytes"},
+    {"a column twice", "labels.csv", "file,label,label\n1.png,1,2\n", "", "more columns"},
+    {"Windows-1252", "labels.csv", "1.png,7\n\xe9.png,12\n", "", "line 2: is in another encoding"},
+    {"a workbook", "labels.csv", "PK\3\4", "", "is a workbook"},
     {"a list of classes", "labels.txt", "cat\ndog\n", "", "not read: labels.txt"},
     {"a cell of two lines", "captions.csv", "1.png,\"a \"\"big\"\",\r\ndog\"\n" E ",x; y\n", "a \"big\", dog|x; y",
      NULL},
     {"quotes that are text", "captions.tsv", "1.png\t\"a\n" E "\t12\"\n", "\"a|12\"", NULL},
-    {"a comma without quotes", "captions.csv", "1.png,a cat, asleep\n", NULL, "line 1: more columns"},
-    {"and under a header", "captions.csv", "file,size,text\n1.png,3,a cat, asleep\n", NULL, "line 2: more columns"},
+    {"a comma without quotes", "captions.csv", "1.png,a cat, asleep\n", "", "line 1: more columns"},
+    {"and under a header", "captions.csv", "file,size,text\n1.png,3,a cat, asleep\n", "", "line 2: more columns"},
     {"both in one table", "metadata.csv", "file_name,text,label\n1.png,a,7\n" E ",b,12\n", "7|12a|b", NULL},
     {"neither in it", "metadata.csv", "file_name,size\n1.png,7\n" E ",12\n", "", "not read: metadata.csv"},
     {"JSON lines", "metadata.jsonl",
      "{\"file_name\":\"1.png\",\"text\":\"a\\nb\",\"label\":7}\r\n\n"
      "{\"file_name\":\"\\u00e9.png\",\"text\":[\"c\"],\"label\":12}",
      "7|12a b|c", NULL},
-    {"too few of them", "metadata.jsonl", "{\"file_name\":\"1.png\",\"text\":\"a\"}", NULL,
-     "1 of 2 pictures have none"},
+    {"too few of them", "metadata.jsonl", "{\"file_name\":\"1.png\",\"text\":\"a\"}", "", "1 of 2 pictures have none"},
+    {"two columns of pictures", "labels.csv", "nearest,file_name,label\n" E ",1.png,7\n1.png," E ",12\n", "7|12", NULL},
+    {"counted rows", "labels.csv", "id,photo,label\n1," E ",12\n2,1.png,7\n", "7|12", NULL},
+    {"a column per class", "labels.csv", "file,cat,dog\n1.png,1,\n" E ",,1\n", "", "line 3: more columns"},
+    {"a column per class", "labels.tsv", "file\tcat\tdog\n1.png\t1\t\n" E "\t\t1\n", NULL, "line 3: more columns"},
+    {"several captions", "captions.txt", "image,caption\n1.png,a\n1.png,b\n" E ",c\n", "", "twice"},
+    {"a list of them", "metadata.jsonl", "{\"file_name\":\"1.png\",\"text\":[\"a\",\"b\"]}", "", "a list"},
+    {"a long label", "labels.csv", "1.png,a\n" E ",a name that is much longer than that of a class may be\n", "",
+     "going on without"},
     {"a caption beside one picture only", "1.txt", "a cat", "", "captions in .txt files are left out: 1 of 2"},
 };
+
+static bool warned_once(const char *cause) {
+    return strstr(warned, cause) && strchr(warned, '\n') == strrchr(warned, '\n');
+}
 
 static void test_wide(void) {
     char16_t text[] = u"\ufeff1.png\t\U0001f408\r\n\u00e9.png\tb\r\n", swapped[sizeof text / 2];
@@ -143,10 +154,18 @@ int main(void) {
     put("1.png.txt", "a cat\r\nasleep\r\n", 15);
     ok(look_with(COMPOSED ".txt", "a dog", 5) && strcmp(said, "a cat asleep|a dog") == 0 && !*warned,
        "captions beside the pictures: %s", said);
+    char lengthy[1001];
+    memset(lengthy, 'a', sizeof lengthy);
+    ok(look_with(COMPOSED ".txt", "", 0) && !*said && warned_once("0 bytes"), "an empty one: all are left out");
+    ok(look_with(COMPOSED ".txt", lengthy, sizeof lengthy) && !*said && warned_once("1001 bytes"), "a long one too");
     enter("g");
     picture(APART, APART "/1.png");
     picture(COMPOSED " ", COMPOSED " /1.png");
     ok(look() && strcmp(said, "0=" COMPOSED "|0=" COMPOSED) == 0, "folders that look alike are one class: %s", said);
+    const char bare[] = "file_name,label,text\n1.png,7,a\n1.png,12,b\n";
+    ok(look_with("metadata.csv", bare, strlen(bare)) && strcmp(said, "0=" COMPOSED "|0=" COMPOSED) == 0 &&
+           warned_once("metadata.csv: line"),
+       "also beside a table that does not fit them: %s", said);
     ok(orw_classes_same("a|" APART, "a|" COMPOSED) && !orw_classes_same("a|e", "a|" COMPOSED),
        "and fit a model of either");
     free(warned);
