@@ -28,7 +28,7 @@ ln -s "$orw/bin/orw" link
 run ./link grid mnist:test sheet.png --count 4
 is "$status" 0 "through a link as well"
 is "$(cd "$share" && ls experiments/*/*.conf)" "$(cd "$ORW_ROOT" && ls experiments/*/*.conf)" "all profiles"
-is "$(cd "$share/data/models" && ls)" "$(cd "$ORW_ROOT/data/models" && ls)" "the models that come with the source"
+is "$(cd "$share/data/models" && ls)" "$(cd "$ORW_ROOT/data/models" && ls -p | grep -v /)" "the models that come with the source, no fetched ones"
 run "$orw/bin/finetune" "$share/experiments/finetune/smoke.conf" --print-config
 is "$status" 0 "a driver reads its profile"
 
