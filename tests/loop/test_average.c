@@ -283,7 +283,7 @@ static void test_unreadable(fixture *self) {
     char path[1300], expected[1400];
     const orw_place place = fixture_place(self, "unreadable", "unreadable");
     snprintf(path, sizeof path, "%s/model.h5", place.directory);
-    snprintf(expected, sizeof expected, "; remove %s to have it made again", place.directory);
+    snprintf(expected, sizeof expected, "move %s out of the results to have it made again", place.directory);
     orw_dictionary *about = NULL;
     orw_run_file *run = NULL;
     bool good = orw_make_directories(place.directory) == ORW_OK && orw_dictionary_create(&about) == ORW_OK &&
@@ -297,7 +297,7 @@ static void test_unreadable(fixture *self) {
        "a model that is none of ours is not taken");
     const char *said = strstr(orw_error_text(), expected);
     ok(strncmp(orw_error_text(), path, strlen(path)) == 0 && said && !strchr(orw_error_text(), '\n'),
-       "the error names it, and the folder to remove: %s", orw_error_text());
+       "the error names it, and the folder to move aside: %s", orw_error_text());
 }
 
 /* The average forgets the start faster: decay (1 + n) / (10 + n) after n updates, until it exceeds pretrain.ema. */

@@ -110,7 +110,7 @@ right=0.65 second=''
 
 # The verdicts are on the largest alpha of ORW: what it is held against has to have it, in every profile.
 for profile in quick standard paper; do
-    largest=$(awk '/^\[/ { section = $1 } section ~ /^\[run[.](orw|raft|reft|lora|rewards)]/ && $1 == "alpha" { print $NF + 0 }' \
+    largest=$(awk '/^\[/ { section = $1 } section ~ /^\[run[.](orw|raft|reft|lora|rewards)/ && $1 == "alpha" { print $NF + 0 }' \
         "$ORW_ROOT/experiments/text_image/$profile.conf" | sort -u | wc -l)
     is "$largest" 1 "$profile: every method's largest alpha is the same"
 done
