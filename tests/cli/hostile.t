@@ -4,7 +4,7 @@
 
 for file in "$ORW_ROOT"/tests/cli/hostile/*.h5; do
     name=$(basename "$file")
-    fails "$name: .*HDF5 cannot read it\|$name: cannot be read" "orw info $name" "$BUILD/bin/orw" info "$file"
+    fails "$name: .*HDF5 cannot read it\|$name: cannot be read\|$name: group .* does not keep its members in order" "orw info $name" "$BUILD/bin/orw" info "$file"
     fails "$name: " "orw export $name" "$BUILD/bin/orw" export --provenance "$file"
 done
 done_testing
