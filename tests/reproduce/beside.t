@@ -12,7 +12,7 @@ rm -r mine/target_image/runs/orw-alpha0-seed1
 "$beside" standard/target_image mine > /dev/null
 
 if command -v gnuplot > /dev/null; then
-    "$ORW_ROOT/analysis/figures.sh" mine standard target_image/grid-alpha0 > figures.log 2>&1
+    ORW=$BUILD/bin/orw "$ORW_ROOT/analysis/figures.sh" mine standard target_image/grid-alpha0 > figures.log 2>&1
     is "$(sort mine/figures/data/target_image/runs.tsv)" "$(tar -xzOf "$published/target_image.tar.gz" target_image/runs.tsv | sort)" "they are listed as they were"
     cmp mine/figures/target_image/grid-alpha0.png "$published/samples/target_image/orw-alpha0-seed1.png"
     report $? "with the sheets of their samples"
