@@ -56,7 +56,7 @@ push @rows, @untested;
 compare($_) for @rows;
 my $page = html();
 print STDERR "report.pl: warning: $_\n" for warnings_of();
-replace("$out/claims.tsv", claims_tsv(@rows));
+replace("$out/claims.tsv", claims_tsv(@rows, map { own_rows($_) } @sweeps));
 replace("$out/report.html", $page);
 exit 0;
 
@@ -96,6 +96,7 @@ sub sweeps {
         $sweep->{dataset} = 'unknown data set';
         for my $pair (@{ $sweep->{provenance} }) { $sweep->{dataset} = data_set($pair->[1]) // $sweep->{dataset} if $pair->[0] eq 'data.train' }
         $sweep->{judged} = judged(@$sweep{qw(name judge)});
+        $sweep->{own} = [ $sweep->{own_claims} ? $sweep->{own_claims}->($sweep->{data}) : () ];
         $sweep->{others} = [ $there ? other_settings($sweep->{data}, "$there/$sweep->{name}") : () ];
         $sweep->{copied} = @{ (read_list("$sweep->{data}/copied.tsv", 'name') || { rows => [] })->{rows} };
         for my $row (@{ $sweep->{judged}{rows} }) {
@@ -105,6 +106,12 @@ sub sweeps {
         }
     }
     return @run;
+}
+
+# What an experiment of one's own claims, as lines of claims.tsv.
+sub own_rows {
+    my ($sweep) = @_;
+    return map { +{ %$_, claim => 'own', agreement => '-', dataset => $sweep->{dataset}, experiment => $sweep->{name} } } @{ $sweep->{own} };
 }
 
 # The published number beside a row, and whether they agree: no question where published runs are among those of the row, or have other settings.
@@ -325,7 +332,7 @@ sub section_sweep {
     my ($sweep) = @_;
     my @html = element('h2', "$sweep->{title} - $sweep->{dataset}");
     push @html, map { element('p', $_) } @{ $sweep->{page} || [] };
-    my @own = $sweep->{own_claims} ? $sweep->{own_claims}->($sweep->{data}) : ();
+    my @own = @{ $sweep->{own} };
     push @html, @own ? table_of_checks(@own) : (), claim_lines($sweep);
     push @html, $drawn->of_sweep($sweep);
     my @checks = @{ $sweep->{judged}{checks} };

@@ -37,7 +37,8 @@ sub own {
         for my $setting (@settings) {
             my $values = length $bound ? values_of(ends($setting->[0], $column)) : gain($setting->[0], $column);
             my ($verdict, $reason) = beyond($values, $sign, $bound || 0, ($sign > 0 ? 'above ' : 'below ') . ($bound || 0), 1);
-            push @checks, check("$claim: $setting->[1]", $values, holds($verdict), @$values ? $reason : "the evaluations have no number in a column $column");
+            my $check = check("$claim: $setting->[1]", $values, holds($verdict), @$values ? $reason : "the evaluations have no number in a column $column");
+            push @checks, { %$check, quantity => $claim, setting => $setting->[1] };
         }
     }
     return @checks;
