@@ -2,8 +2,8 @@
 # after lib.sh. `dataset` names the data set on every figure.
 # shellcheck shell=bash
 #
-# $data/runs.tsv has one line per run, $data/runs/NAME/{evaluation,metrics,timing,provenance}.tsv what `orw export` prints of it; the
-# report reads the same tables.
+# $data/runs.tsv has one line per run, settings.tsv one per setting, $data/runs/NAME/{evaluation,metrics,timing,provenance}.tsv what `orw export` prints of a run;
+# the report reads the same tables.
 
 # Runs of the sweep (not those moved aside) into runs.tsv. A run is complete once it has written its final model. What is no run is said,
 # here and in the report.
@@ -24,14 +24,22 @@ settings_of() {
 }
 setting_label() {
     set -- "$1" "$(printf %g "$2")" # 10, not 1e+01
-    case $1 in
-        orw) printf 'alpha = %s' "$2" ;;
-        control) printf 'no reward (control)' ;;
-        orw-tau*-normalisemean) printf 'tau = %.10g, alpha = %s' "$(value_of "$data/runs/$(runs_of "$1" | head -n 1)/provenance.tsv" run.tau)" "$2" ;;
-        orw-*) printf '%s, alpha = %s' "${1#orw-}" "$2" ;;
+    case "$(method_of "$1")|$(keys_of "$1")" in
+        'orw|') printf 'alpha = %s' "$2" ;;
+        'control|') printf 'no reward (control)' ;;
+        'orw|weight.tau='*' weight.normalise=mean') printf 'tau = %s, alpha = %s' "$(key_of "$1" weight.tau)" "$2" ;;
+        'orw|'*) printf '%s, alpha = %s' "$(label_of "$1")" "$2" ;;
         *) printf '%s, alpha = %s' "$1" "$2" ;;
     esac
 }
+
+# What a setting is, from settings.tsv (settings.pl): its name says nothing. One without a complete run is a method.
+method_of() { awk -F '\t' -v setting="$1" '$1 == setting { method = $2 } END { print method ? method : setting }' "$data/settings.tsv"; }
+keys_of() { awk -F '\t' -v setting="$1" '$1 == setting { print $3 }' "$data/settings.tsv"; } # "KEY=VALUE KEY=VALUE"
+key_of() { keys_of "$1" | tr ' ' '\n' | awk -F = -v key="$2" '$1 == key { print $2 }'; }     # key_of SETTING KEY
+label_of() { awk -F '\t' -v setting="$1" '$1 == setting { print $4 }' "$data/settings.tsv"; }
+# settings_with METHOD KEYS: its settings whose keys are as this regular expression says; '': the method as it is.
+settings_with() { awk -F '\t' -v method="$1" -v keys="^($2)\$" '$2 == method && $3 ~ keys { print $1 }' "$data/settings.tsv"; }
 
 # style_of METHOD ALPHA: its number in common.gp; methods but for these two are counted through, orw first. styled_as=orw: that of orw at this alpha.
 style_of() {
@@ -90,6 +98,7 @@ export_runs() {
         fi
     done < "$data/runs.tsv"
     mv "$data/runs.tsv.new" "$data/runs.tsv"
+    "$root/analysis/settings.pl" "$data" > "$data/settings.tsv"
     if [ -f "$results/base/run.h5" ]; then
         export_to base/metrics.tsv "$results/base/run.h5" metrics || true
     fi

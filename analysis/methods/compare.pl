@@ -23,7 +23,7 @@ use FindBin;
 use List::Util qw(max);
 use lib "$FindBin::Bin/../perl";
 use Orw::Cost qw(scores_per_sample training_seconds);
-use Orw::Runs qw(listed_runs provenance_of);
+use Orw::Runs qw(listed_runs provenance_of setting_of);
 use Orw::Tables qw(read_table column interval last_of);
 
 die "usage: compare.pl DATA\n" unless @ARGV == 1;
@@ -135,12 +135,8 @@ sub shown {
 
 # ---------------------------------------------------------------- settings
 
-# "tau=10/refresh=2": the keys that set a run apart in its sweep, by its provenance; '' where it does not say.
-sub changed_by {
-    my ($run) = @_;
-    return join '/', map { $_->[1] =~ /\A[\w.-]+\z/ && $_->[0] =~ /\Arun\.[a-z0-9_]+\.([a-z0-9_]+)\z/ && $1 ne 'every' ? "$1=$_->[1]" : () }
-        provenance_of($data, $run);
-}
+# The keys that set a setting apart in its sweep, but for how often it was evaluated.
+sub telling_keys { return grep { $_->{key} ne 'evaluate.every' } @{ $_[0]{keys} } }
 
 # Of one reward: that of most runs, the first of them by name where they are as many.
 my (%setting, @order, %by_reward);
@@ -155,28 +151,24 @@ for my $run (defined $main ? @{ $by_reward{$main} } : ()) {
     push @order, $key unless $setting{$key};
     push @{ $setting{$key}{paths} }, $path;
     push @{ $setting{$key}{costs} }, cost_of($run);
-    ($setting{$key}{family}) = $run->{method} =~ /^([a-z0-9_]+)/;
+    @{ $setting{$key} }{qw(family keys)} = @{ setting_of($run->{method}, provenance_of($data, $run)) }{qw(method keys)};
     @{ $setting{$key} }{qw(method alpha)} = @$run{qw(method alpha)};
-    $setting{$key}{changed} = changed_by($run);
 }
 @order = sort { $setting{$a}{method} cmp $setting{$b}{method} || $setting{$a}{alpha} <=> $setting{$b}{alpha} } @order;
 my %families = map { $setting{$_}{family} => 1 } @order;
 
-# What figures call a setting: without what all of the method's have in common, the group of dgpo and the sampler of flow_grpo, and without how
-# often it was evaluated.
+# What figures call a setting: without what all of the method's have in common, the group of dgpo and the sampler of flow_grpo.
 for my $family (keys %families) {
     my @of = grep { $_->{family} eq $family } values %setting;
     my %common;
-    $common{$_}++ for map { my ($name, @parts) = split /-(?=[a-z])/, $_->{method}; @parts } @of;
-    for my $of (@of) { $of->{title} = join '-', grep { ($common{$_} // 0) < @of && !/^every\d+\z/ } split /-(?=[a-z])/, $of->{method} }
+    $common{ $_->{label} }++ for map { telling_keys($_) } @of;
+    for my $of (@of) { $of->{title} = join '-', $family, grep { $common{$_} < @of } map { $_->{label} } telling_keys($of) }
 }
 
-# One method: what is compared is its settings but for alpha.
+# One method: what is compared is its settings but for alpha, "tau=10/refresh=2".
 if (keys %families == 1) {
-    my ($only) = keys %families;
     for my $of (values %setting) {
-        $of->{title} =~ s/^\Q$only\E-//;
-        $of->{family} = $of->{title} = $of->{changed} || $of->{title};
+        $of->{family} = $of->{title} = join('/', map { "$_->{name}=$_->{value}" } telling_keys($of)) || $of->{title};
     }
     %families = map { $_->{family} => 1 } values %setting;
 }

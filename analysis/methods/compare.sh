@@ -92,9 +92,9 @@ draw_compared() {
 
 draw_methods() {
     local column diversity judge subject=Methods
-    [ -f "$data/runs.tsv" ] || return 0
+    [ -f "$data/settings.tsv" ] || return 0
     "$root/analysis/methods/compare.pl" "$data" > "$data/methods.md" || { local status=$?; rm -f "$data/methods.md"; [ $status -eq 1 ] || return $status; return 0; }
-    [ "$(awk -F '\t' '!/^#/ && $5 == "yes" { sub(/-.*/, "", $2); print $2 }' "$data/runs.tsv" | sort -u | grep -c .)" -gt 1 ] || subject=Settings
+    [ "$(sed 1d "$data/settings.tsv" | cut -f 2 | sort -u | grep -c .)" -gt 1 ] || subject=Settings
     column=$(head -n 1 "$data/methods.tsv")
     diversity=$(cut -f 5 <<< "$column" | sed 's/.*: //') # "at reward 0.757: judge_entropy"
     judge=$(cut -f 6 <<< "$column" | sed 's/.*: //')

@@ -5,7 +5,7 @@ package text_image::claims;
 use strict;
 use warnings;
 use Orw::Losses qw(judged_runs);
-use Orw::Runs qw(provenance_of);
+use Orw::Runs qw(provenance_of setting_of);
 use Orw::Tables qw(read_table number last_of interval);
 use Orw::Verdicts qw(load ends starts base values_of gain less row check above_zero mended suspicion doubted still_images whole);
 
@@ -16,17 +16,39 @@ our $BOTH_THERE = 0.85;     # both objects are recognised in at least this share
 our $PIXELS = 'variance of the pixels within a prompt';
 our $MOST_PROMPTS = 1000;   # that have a line of their own
 our @METHODS = qw(orw raft reft);
-our @ALSO = map { my $m = $_; map { "$m-$_" } qw(lora alignment detection preference) } @METHODS;
-our %NAME = (orw => 'ORW', raft => 'RAFT', reft => 'ReFT', control => 'no reward (control)', 'orw-lora' => 'ORW on adapters',
-    'orw-alignment' => 'ORW, alignment', 'orw-detection' => 'ORW, detection', 'orw-preference' => 'ORW, preference');
+our @REWARDS = qw(alignment detection preference);
+our %NAME = (orw => 'ORW', raft => 'RAFT', reft => 'ReFT', control => 'no reward (control)');
 # The paper's table, whose scores are of Stable Diffusion 3 on another scale: for orientation.
 our %PAPER = ('raft 0' => 'RAFT', 'reft 0' => 'ReFT', 'orw 0' => 'ORW without W2', 'raft 1' => 'RAFT + W2', 'reft 1' => 'ReFT + W2',
     'orw 1' => 'ORW-CFM-W2');
 
-# ORW, RAFT and ReFT, also at learning rates of their own (sweep.beside).
-sub at_rates { my ($runs, $method) = @_; return grep { /^$method(?:-rate[-\d.e]+)?$/ } sort keys %$runs }
+# What a setting is, by the provenance of its runs: { method, KEY => value }. What the main sweep's own group sets is no key of any.
+sub kind {
+    my ($runs, $setting) = @_;
+    my ($its, $main) = map {
+        my ($run) = map { values %$_ } values %{ $runs->{$_} || {} };
+        my $about = $run && $run->{about} || {};
+        setting_of($_, map { [ $_, $about->{$_} ] } keys %$about);
+    } $setting, 'orw';
+    my %common = map { $_->{key} => $_->{value} } @{ $main->{keys} };
+    return { method => $its->{method}, map { $_->{key} => $_->{value} } grep { ($common{ $_->{key} } // '') ne $_->{value} } @{ $its->{keys} } };
+}
+
+# The settings of a method that have this key alone (with this value), or, without KEY, none.
+sub having {
+    my ($runs, $method, $key, $value) = @_;
+    return grep {
+        my %kind = %{ kind($runs, $_) };
+        delete $kind{method} eq $method && join(' ', keys %kind) eq ($key // '') && (!defined $value || $kind{$key} eq $value);
+    } sort keys %$runs;
+}
+
+# ORW, RAFT and ReFT, also at learning rates of their own; behind them the control, and the three on adapters and under other rewards.
+sub at_rates { return having(@_), having(@_, 'finetune.rate') }
 sub methods { my ($runs) = @_; return map { at_rates($runs, $_) } @METHODS }
-sub rivals { return grep { !/^orw/ } methods($_[0]) }
+sub rivals { my ($runs) = @_; return map { at_rates($runs, $_) } grep { $_ ne 'orw' } @METHODS }
+sub variants { my ($runs, $method) = @_; return having($runs, $method, 'adapters'), map { having($runs, $method, reward => $_) } @REWARDS }
+sub all_settings { my ($runs) = @_; return methods($runs), having($runs, 'control'), map { variants($runs, $_) } @METHODS }
 
 # judge(DATA, PAPER): as target_image::claims; no rows where the experiment was not run.
 sub judge {
@@ -56,13 +78,11 @@ sub doubts { return suspicion($_[0], \@SPREAD, \@OBJECTS) }
 # What a setting's runs have learnt from, in words.
 sub scored { my %of = map { $_ => 1 } grep { defined } values %{ ends($_[0], 'samples_scored') }; return join ' or ', sort { $a <=> $b } keys %of }
 
-sub setting { my ($method, $alpha) = @_; return name_of($method) . ", alpha=$alpha" }
+sub setting { my ($runs, $method, $alpha) = @_; return name_of($runs, $method) . ", alpha=$alpha" }
 sub name_of {
-    my ($method) = @_;
-    my ($of, $variant) = $method =~ /^(raft|reft)-(.*)/;
-    $variant =~ s/^rate/rate / if $of;
-    my $name = $NAME{$method} // ($of ? $NAME{$of} . ($variant eq 'lora' ? ' on adapters' : ", $variant") : $method);
-    return $name;
+    my $kind = kind(@_);
+    return join '', $NAME{ $kind->{method} }, $kind->{adapters} ? ' on adapters' : (), map({ ", rate $_" } $kind->{'finetune.rate'} // ()),
+        map { ", $_" } $kind->{reward} // ();
 }
 
 # C8: score and variety of every method with and without its W2 term; what is claimed of them, paired by seed.
@@ -73,15 +93,15 @@ sub scores {
         [ 'variety', 'variety', undef, 'mean pairwise 1 - cosine of the judge\'s features, within prompts: mostly how wrong the objects and their places are' ]);
     my $before = base($runs, 'prompt_variance');
     push @rows, row('C8', $PIXELS, 'base', undef, $before, '-', '') if @$before;
-    for my $method (methods($runs), grep { $runs->{$_} } 'control', @ALSO) {
-        (my $plain = $method) =~ s/-rate.*//;
+    for my $method (all_settings($runs)) {
+        my $kind = kind($runs, $method);
         for my $a (sort { $a <=> $b } keys %{ $runs->{$method} }) {
-            my $name = $PAPER{ "$plain " . ($a > 0 ? 1 : 0) };
-            push @rows, row('C8', "score ($main)", setting($method, $a), $name ? $paper->{"C8|score / variety|$name"} : undef,
+            my $name = !$kind->{adapters} && !$kind->{reward} && $PAPER{ "$kind->{method} " . ($a > 0 ? 1 : 0) };
+            push @rows, row('C8', "score ($main)", setting($runs, $method, $a), $name ? $paper->{"C8|score / variety|$name"} : undef,
                 values_of(ends($runs->{$method}{$a}, $main)), '-', '');
-            push @rows, row('C8', 'variety', setting($method, $a), undef, values_of(ends($runs->{$method}{$a}, 'variety')), '-', '');
+            push @rows, row('C8', 'variety', setting($runs, $method, $a), undef, values_of(ends($runs->{$method}{$a}, 'variety')), '-', '');
             my $pixels = values_of(ends($runs->{$method}{$a}, 'prompt_variance'));
-            push @rows, row('C8', $PIXELS, setting($method, $a), undef, $pixels, '-', '') if @$pixels;
+            push @rows, row('C8', $PIXELS, setting($runs, $method, $a), undef, $pixels, '-', '') if @$pixels;
         }
     }
     my $ours = $runs->{orw}{$alpha};
@@ -89,7 +109,7 @@ sub scores {
         for my $a (sort { $a <=> $b } keys %{ $runs->{$other} }) {
             my $more = less($ours, $runs->{$other}{$a}, $main);
             my ($here, $there) = map { scored($_) } $ours, $runs->{$other}{$a};
-            push @rows, row('C8', 'score above another method\'s, paired by seed', "ORW-CFM-W2 over " . setting($other, $a), 'more', $more,
+            push @rows, row('C8', 'score above another method\'s, paired by seed', "ORW-CFM-W2 over " . setting($runs, $other, $a), 'more', $more,
                 $here eq $there ? doubted(above_zero($more), doubts($ours), doubts($runs->{$other}{$a})) : ('not tested', "it has learnt from $there scored samples, ORW from $here"));
         }
     }
@@ -98,7 +118,7 @@ sub scores {
         my ($with, $without) = map { $runs->{$method}{$_} } $alpha, 0;
         my $kept = $with && $without ? less($with, $without, 'prompt_variance') : [];
         next unless @$kept || $method eq 'orw';
-        push @rows, row('C8', 'variety kept by the W2 term, paired by seed', name_of($method) . ", alpha=$alpha over 0", 'more', $kept,
+        push @rows, row('C8', 'variety kept by the W2 term, paired by seed', name_of($runs, $method) . ", alpha=$alpha over 0", 'more', $kept,
             $method eq 'orw' ? doubted(above_zero($kept), doubts($with)) : ('-', '')); # of the others the paper says nothing
     }
     push @rows, still_images('C8', "ORW-CFM-W2, alpha=$alpha", $ours, \@SPREAD, \@OBJECTS);
@@ -112,11 +132,11 @@ sub plainly {
     for my $method (methods($runs)) {
         my ($with, $without) = map { $runs->{$method}{$_} } $alpha, 0;
         my $added = less($with, $without, $main);
-        push @rows, row('C8', 'score added by the W2 term, paired by seed', name_of($method) . ", alpha=$alpha over 0", 'more', $added, '-', '') if @$added;
+        push @rows, row('C8', 'score added by the W2 term, paired by seed', name_of($runs, $method) . ", alpha=$alpha over 0", 'more', $added, '-', '') if @$added;
     }
     for my $other (rivals($runs)) {
         my $more = less($runs->{orw}{0}, $runs->{$other}{0}, $main);
-        push @rows, row('C8', 'score above another method\'s without the W2 term, paired by seed', 'ORW, alpha=0 over ' . setting($other, 0), 'more', $more,
+        push @rows, row('C8', 'score above another method\'s without the W2 term, paired by seed', 'ORW, alpha=0 over ' . setting($runs, $other, 0), 'more', $more,
             '-', '') if @$more;
     }
     return @rows;
@@ -142,9 +162,9 @@ sub spatial {
         push @rows, row('C9', 'share judged right', "ORW-CFM-W2: " . ($about->{"prompt.$p"} // "prompt $p"), undef,
             values_of(ends($ours, "right_$p")), '-', defined $start ? sprintf('base model %.2f', $start) : '') if defined $end;
     }
-    for my $method (methods($runs), grep { $runs->{$_} } 'control', @ALSO) {
+    for my $method (all_settings($runs)) {
         for my $a (sort { $a <=> $b } keys %{ $runs->{$method} }) {
-            push @rows, row('C9', 'share judged right', setting($method, $a), undef, values_of(ends($runs->{$method}{$a}, 'judge_right')), '-', '');
+            push @rows, row('C9', 'share judged right', setting($runs, $method, $a), undef, values_of(ends($runs->{$method}{$a}, 'judge_right')), '-', '');
         }
     }
     return (@rows, whole('C9', @rows));
@@ -181,9 +201,9 @@ sub attributes {
 sub rewards {
     my ($runs, $main, $alpha) = @_;
     my @rows;
-    for my $reward (qw(alignment detection preference)) {
-        my $method = $reward eq $main ? 'orw' : "orw-$reward";
-        my $of = $runs->{$method}{$alpha};
+    for my $reward (@REWARDS) {
+        my ($method) = $reward eq $main ? 'orw' : having($runs, 'orw', reward => $reward);
+        my $of = $method && $runs->{$method}{$alpha};
         my ($gain, $end) = (gain($of, 'judge_right'), values_of(ends($of, 'judge_right')));
         push @rows, row('C10', 'share judged right, gained over the base', "reward: $reward, alpha=$alpha", 'rises', $gain,
             doubted(mended($gain, $end), doubts($of)));
@@ -205,7 +225,7 @@ sub checks {
         for my $a (sort { $a <=> $b } keys %{ $runs->{$method} }) {
             my ($reward, $right) = map { interval(@{ gain($runs->{$method}{$a}, $_) })->{mean} } $main, 'judge_right';
             next unless defined $reward && defined $right;
-            push @checks, check("share judged right, gained at the end, " . setting($method, $a), gain($runs->{$method}{$a}, 'judge_right'),
+            push @checks, check("share judged right, gained at the end, " . setting($runs, $method, $a), gain($runs->{$method}{$a}, 'judge_right'),
                 $reward > 0 && $right < 0 ? 'over-optimised' : '-', sprintf('%s rose by %.3f', $main, $reward));
         }
     }
@@ -224,13 +244,13 @@ sub others {
     my ($runs, $data) = @_;
     my $base = read_table("$data/others/base.tsv") or return;
     my @checks;
-    for my $method (methods($runs), grep { $runs->{$_} } 'control', @ALSO) {
+    for my $method (all_settings($runs)) {
         for my $a (sort { $a <=> $b } keys %{ $runs->{$method} }) {
             for my $pair ([ judge_right_seen => 'seen' ], [ judge_right_held_out => 'held out' ]) {
                 my $start = last_of($base, $pair->[0]);
                 my @gain = map { defined $_ && defined $start ? $_ - $start : () }
                     map { last_of(read_table("$data/others/$_->{run}.tsv"), $pair->[0]) } values %{ $runs->{$method}{$a} };
-                push @checks, check("other prompts, $pair->[1]: share judged right, gained, " . setting($method, $a), \@gain, '-',
+                push @checks, check("other prompts, $pair->[1]: share judged right, gained, " . setting($runs, $method, $a), \@gain, '-',
                     sprintf 'base model %.2f', $start) if @gain;
             }
         }

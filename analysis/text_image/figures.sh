@@ -4,20 +4,26 @@
 
 methods_of_runs() { awk -F '\t' '!/^#/ && $5 == "yes" && !seen[$2]++ { print $2 }' "$data/runs.tsv"; }
 
-# Those of the paper's table, offline and the control; RAFT and ReFT at rates of their own (sweep.beside) stand behind them.
+# Those of the paper's table, offline and the control, each also at rates of its own.
 methods_of_table() {
     local method
-    for method in orw raft reft offline control; do methods_of_runs | grep -E "^$method(-rate[0-9.e-]+)?\$" || true; done
+    for method in orw raft reft offline control; do settings_with $method '|finetune[.]rate=[^ ]*'; done
 }
 
 method_label() {
-    case $1 in
-        orw) printf 'ORW' ;;
-        raft) printf 'RAFT' ;;
-        reft) printf 'ReFT' ;;
-        control) printf 'no reward (control)' ;;
-        offline) printf 'ORW, offline' ;;
-        *) printf '%s' "$1" | sed 's/-rate/-rate /; s/^orw-/ORW, /; s/^raft-/RAFT, /; s/^reft-/ReFT, /' ;;
+    local name
+    case $(method_of "$1") in
+        orw) name=ORW ;;
+        raft) name=RAFT ;;
+        reft) name=ReFT ;;
+        control) name='no reward (control)' ;;
+        offline) name='ORW, offline' ;;
+        *) printf '%s' "$1" && return ;;
+    esac
+    case $(keys_of "$1") in
+        '') printf '%s' "$name" ;;
+        finetune.rate=*) printf '%s, %s' "$name" "$(label_of "$1" | sed 's/^rate/& /')" ;;
+        *) printf '%s, %s' "$name" "$(label_of "$1")" ;;
     esac
 }
 setting_label() { if [ "$2" = 0 ]; then method_label "$1"; else printf '%s + W2 (alpha %s)' "$(method_label "$1")" "$2"; fi; }
@@ -55,7 +61,7 @@ draw_score_variety() {
     variance=$(variance_of_runs)
     [ "$variance" = prompt_variance ] || where="between samples"
     : > "$data/score-variety.tsv"
-    for method in $(methods_of_table) orw-lora raft-lora reft-lora; do
+    for method in $(methods_of_table; for method in orw raft reft; do settings_with $method adapters=true; done); do
         for alpha in $(alphas_of "$method"); do
             kind=$((kind + 1))
             labels="$labels \"$(setting_label "$method" "$alpha")\""
@@ -136,12 +142,12 @@ draw_text_image() {
     fi
     export_runs detector judge dual_encoder preference
     export_others
-    coloured=$(methods_of_table; methods_of_runs | grep '^orw-' || true; methods_of_runs)
+    coloured=$(methods_of_table; settings_with orw '.+'; methods_of_runs)
     dataset="captioned scenes"
     reward=$(run_provenance run.reward)
     reward=${reward:-alignment}
     mapfile -t settings < <(settings_of $(methods_of_table))
-    for method in orw orw-alignment orw-detection orw-preference orw-lora; do
+    for method in orw $(settings_with orw 'reward=[^ ]*'; settings_with orw adapters=true); do
         alpha=$(alphas_of "$method" | tail -n 1)
         [ -z "$alpha" ] || rewards+=("$method|$alpha|$(setting_label "$method" "$alpha" | sed "s/^ORW +/ORW, $reward +/")")
     done

@@ -4,11 +4,12 @@
 compare=$ORW_ROOT/analysis/methods/compare.pl
 mkdir -p data/runs
 
-# run NAME SETTING ALPHA SEED RISE COST SECONDS: from reward 0.5 by RISE at 0, 100, 200 updates; distance a hundredth of the updates' number
+# run NAME SETTING ALPHA SEED RISE COST SECONDS [PROVENANCE]: from reward 0.5 by RISE at 0, 100, 200 updates; distance a hundredth of the updates' number
 # times COST, entropy 2 less that, confidence 0.9; SECONDS per round of 10 updates.
 run_of() {
     mkdir -p "data/runs/$1"
     printf '%s\t%s\t%s\t%s\tyes\n' "$1" "$2" "$3" "$4" >> data/runs.tsv
+    printf 'run.method\t%s\n%b' "${2%%-*}" "${8:-}" > "data/runs/$1/provenance.tsv"
     awk -v rise="$5" -v cost="$6" 'BEGIN {
         print "# round\tupdate\tsamples_scored\treward_mean\tdistance\tpairwise_variance\tjudge_entropy\tjudge_confidence"
         for (u = 0; u <= 200; u += 100) print u / 10 "\t" u "\t" 6.4 * u "\t" 0.5 + rise * u / 200 "\t" cost * u / 100 "\t0.2\t" 2 - cost * u / 100 "\t0.9"
@@ -26,8 +27,8 @@ run "$compare" data
 is "$status" 1 "one method is no comparison"
 run_of o2 orw 0.3 2 0.4 0.3 2
 run_of o3 orw 0.3 3 0.4 0.2 3
-run_of a1 adrpo-tau2 1 1 0.3 0.1 4
-run_of a2 adrpo-tau2 1 2 0.3 0.1 4
+run_of a1 adrpo-tau2 1 1 0.3 0.1 4 'run.weight.tau\t2\n'
+run_of a2 adrpo-tau2 1 2 0.3 0.1 4 'run.weight.tau\t2\n'
 run_of c1 control 0 1 -0.1 0.1 2
 run_of c2 control 0 2 0.39 0.1 2
 printf 'x1\tawm\t0\t1\tno\n' >> data/runs.tsv
@@ -49,14 +50,14 @@ is "$(awk -F '\t' '/adrpo/ { print $2 }' data/methods/curves.tsv) $(printf '%s\n
 is "$(grep -c awm data/methods.tsv)" 0 "a run that is not complete does not count"
 
 # adrpo-tau2 and a second setting that needs more for the same: of the two the frontier has the nearer, up to where it gets.
-for seed in 1 2; do run_of "b$seed" adrpo-tau3 1 $seed 0.35 0.2 4; done
+for seed in 1 2; do run_of "b$seed" adrpo-tau3 1 $seed 0.35 0.2 4 'run.weight.tau\t3\n'; done
 "$compare" data > /dev/null
 frontier() { awk -F '\t' -v reward="$1" '!/^#/ && $2 == reward { print $5 "|" $NF }' data/methods/adrpo.tsv; }
 is "$(frontier 0.7) $(frontier 0.84)" "0.129521|adrpo-tau2, alpha 1 0.386723|adrpo-tau3, alpha 1" "at each reward the setting that is nearest there"
 is "$(grep -c control data/methods/frontiers.tsv) $(awk -F '\t' '$2 == "orw" { print $1 "|" $4 }' data/methods/frontiers.tsv)" "0 methods/orw.tsv|3" \
     "a curve per method that gets anywhere"
 
-for seed in 1 2; do run_of "t$seed" adrpo-clip1e-3-tau3 0 $seed 0.1 0.2 4; done
+for seed in 1 2; do run_of "t$seed" adrpo-clip1e-3-tau3 0 $seed 0.1 0.2 4 'run.finetune.clip\t0.001\nrun.weight.tau\t3\n'; done
 "$compare" data > /dev/null
 is "$(awk -F '\t' '/adrpo/ { print $2 }' data/methods/curves.tsv | paste -sd /)" "adrpo-clip1e-3-tau3, alpha 0/adrpo-tau2, alpha 1/adrpo-tau3, alpha 1" "and what some have is"
 
@@ -96,12 +97,14 @@ is "$(awk -F '\t' '$1 == "ddpo" { print $3 }' data/methods.tsv)" "1 of 2" "a run
 mv data others
 mkdir -p data/runs
 printf '# name\tmethod\talpha\tseed\tcomplete\n' > data/runs.tsv
-for tau in 1 10; do for alpha in 0 1; do run_of "t$tau-$alpha" "orw-tau$tau-every5" $alpha 1 0.$tau$alpha 0.1 2; done; done
+for tau in 1 10; do
+    for alpha in 0 1; do run_of "t$tau-$alpha" "orw-x$tau" $alpha 1 0.$tau$alpha 0.1 2 "run.weight.tau\\t$tau\\nrun.evaluate.every\\t5\\n"; done
+done
 "$compare" data > /dev/null
-is "$(awk -F '\t' '!/^#/ { print $2 "|" $3 "|" $5 }' data/methods/curves.tsv | paste -sd ' ')" "tau1, alpha 0|1|tau1 tau1, alpha 1|1|tau1 tau10, alpha 0|2|tau10 tau10, alpha 1|2|tau10" \
+is "$(awk -F '\t' '!/^#/ { print $2 "|" $3 "|" $5 }' data/methods/curves.tsv | paste -sd ' ')" "tau=1, alpha 0|1|tau=1 tau=1, alpha 1|1|tau=1 tau=10, alpha 0|2|tau=10 tau=10, alpha 1|2|tau=10" \
     "a sweep over a key: a panel per value, a curve per alpha"
 for tau in 1 10; do
-    for alpha in 0 1; do printf 'run.weight.tau\t%s\nrun.behaviour.refresh\t2\nrun.evaluate.every\t5\n' $tau > data/runs/t$tau-$alpha/provenance.tsv; done
+    for alpha in 0 1; do printf 'run.behaviour.refresh\t2\n' >> data/runs/t$tau-$alpha/provenance.tsv; done
 done
 run "$compare" data
 is "$status $(awk -F '\t' '!/^#/ { print $2 }' data/methods/curves.tsv | head -n 1)" "0 tau=1/refresh=2, alpha 0" "they are called by the keys that their provenance tells"

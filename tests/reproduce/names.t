@@ -77,6 +77,7 @@ is "$status $err" "0 " "where there are none there are none"
 settings_file() { # settings_file FOLDER SETTING SEED CONFIGURATION
     run_file "$1" "$2" 0 "$3"
     sed -i "s,^configuration.*,configuration\t$4," "$1/run.h5"
+    printf 'run.method\t%s\n' "${2%%-*}" >> "$1/run.h5"
     touch "$1/policy.h5"
 }
 settings_file mixed/a orw 1 'reward = x\\n[finetune]\\nrate = 2\\nclip = 1'

@@ -2,13 +2,14 @@
 . "$ORW_ROOT/tests/tap.sh"
 . "$ORW_ROOT/tests/reproduce/claims.sh"
 
-# run METHOD ALPHA SEED SCORE VARIETY RIGHT: a run that ends there; seeds differ by little.
+# run SETTING ALPHA SEED SCORE VARIETY RIGHT [PROVENANCE]: a run that ends there; seeds differ by little.
 run_table() {
     name=$1-alpha$2-seed$3
     mkdir -p "$data/runs/$name" "$data/others"
     printf '%s\t%s\t%s\t%s\tyes\n' "$name" "$1" "$2" "$3" >> "$data/runs.tsv"
     printf 'data.train\tscenes of 8 nouns\nrun.reward\talignment\nprompts.count\t2\nprompt.0\ta cat on the left of a dog\nprompt.1\t%s\n' \
         "${second:-a dog on top of an apple (held out)}" > "$data/runs/$name/provenance.tsv"
+    printf 'run.setting\t%s\nrun.method\t%s\n%b' "$1" "${1%%-*}" "${7:-}" >> "$data/runs/$name/provenance.tsv"
     columns="round update count reward_mean judge_right judge_right_seen judge_right_held_out prompt_variance alignment detection preference right_0 right_1 pairwise_variance judge_objects"
     awk -v seed="$3" -v score="$4" -v variety="$5" -v right="$6" -v columns="$columns" -v spread="${spread:-0.2}" -v there="${there:-0.9}" 'BEGIN {
         print "# " columns
@@ -32,8 +33,8 @@ world() {
             run_table $method $largest "$seed" 0.65 0.45 0.4
         done
         run_table orw $largest "$seed" "$score" 0.45 "$right"
-        run_table orw-detection $largest "$seed" 0.6 0.45 "$right"
-        run_table orw-preference $largest "$seed" 0.6 0.45 "$right"
+        run_table orw-detection $largest "$seed" 0.6 0.45 "$right" 'run.reward\tdetection\n'
+        run_table orw-preference $largest "$seed" 0.6 0.45 "$right" 'run.reward\tpreference\nrun.decides\t!reward\n'
     done
     sort -u "$data/runs.tsv" > "$data/runs.new" && { grep '^#' "$data/runs.new"; grep -v '^#' "$data/runs.new"; } > "$data/runs.tsv"
     head -n 2 "$data/runs/orw-alpha$largest-seed1/evaluation.tsv" > "$data/others/base.tsv"
@@ -96,6 +97,18 @@ data=budget/figures/data/text_image
 judge budget
 is "$(verdict budget C8 'score above another' 'ORW-CFM-W2 over RAFT, alpha=1')" "not tested" "a method with half of the samples is not compared"
 is "$(verdict budget C8 'score above another' 'ORW-CFM-W2 over ReFT, alpha=1')" "reproduced" "the others are"
+
+# What a setting is stands in its provenance, whatever its name suggests.
+cp -R holds named
+data=named/figures/data/text_image
+for seed in 1 2 3; do
+    run_table raft-x 1 $seed 0.6 0.45 0.4 'run.finetune.rate\t0.00025\n'
+    run_table reft-y 1 $seed 0.6 0.45 0.4 'run.adapters\ttrue\n'
+    run_table reft-rate3 1 $seed 0.6 0.45 0.4 'run.pretrain.rate\t3\n'
+done
+judge named
+is "$(awk -F "$tab" '$1 == "C8" && $2 == "variety" && $3 ~ /^R.*alpha=1$/ { print $3 }' named/claims.tsv | paste -sd /)" \
+    "RAFT, alpha=1/RAFT, rate 2.5e-4, alpha=1/ReFT, alpha=1/ReFT on adapters, alpha=1" "settings are told by their provenance"
 
 # Coloured cubes.
 is "$(verdict holds C13 'the whole' all)" "not tested" "no prompt binds colours to cubes: C13 is not tested"

@@ -6,9 +6,9 @@ package Orw::Runs;
 use strict;
 use warnings;
 use Exporter 'import';
-use Orw::Tables qw(read_list read_provenance);
+use Orw::Tables qw(number read_list read_provenance);
 use Orw::Text qw(quoted warning);
-our @EXPORT_OK = qw(is_folder run_of conditions_of odd_ones listed_runs other_settings data_set provenance_of);
+our @EXPORT_OK = qw(is_folder run_of conditions_of odd_ones listed_runs other_settings data_set provenance_of setting_of);
 
 our $EXPECTED_FOLDER = 'expected a folder named by letters, digits and . _ + -';
 our $EXPECTED = 'expected run.setting, run.alpha and run.seed of a run in its provenance';
@@ -27,6 +27,38 @@ sub run_of {
     return { name => $name, method => $setting, alpha => $alpha, seed => $seed };
 }
 
+# A value as a word: numbers as people write rates and temperatures, 2.5e-4 and 1000000.
+sub as_word {
+    my ($value) = @_;
+    my $number = number($value) // return substr $value =~ s/[^\w.+-]/_/agr, -60;
+    return $number && abs $number < 1e-2 ? sprintf('%.9e', $number) =~ s/\.?0*e-0*/e-/r : sprintf '%.15g', $number;
+}
+
+# Does a run's group set its reward? Before run.decides said so, that was the only way to a setting of its own that left no other key.
+sub has_own_reward {
+    my ($about) = @_;
+    return scalar grep { $_ eq '!reward' } split ' ', $about->{'run.decides'} if defined $about->{'run.decides'};
+    return 0 if grep { /\Arun\.\w+\./ } keys %$about or ($about->{'run.adapters'} // '') eq 'true';
+    return defined $about->{'run.method'} && ($about->{'run.setting'} // '') ne $about->{'run.method'};
+}
+
+# setting_of(SETTING, [KEY, VALUE]...): what a setting is, by the provenance of one of its runs: { method, keys => [ { key, name, value, label } ] },
+# the keys that its group sets, in their order: finetune.rate, rate, 2.5e-4, rate2.5e-4. Where the provenance does not say, it is a method.
+sub setting_of {
+    my ($setting, @pairs) = @_;
+    my %about = map { @$_ } @pairs;
+    my ($method) = ($about{'run.method'} // '') =~ /\A([a-z][a-z0-9_]{0,63})\z/;
+    my @keys;
+    for my $pair (@pairs) {
+        my ($key, $name) = $pair->[0] =~ /\Arun\.([a-z0-9_]+\.([a-z0-9_]+))\z/ or next;
+        my $value = as_word($pair->[1]);
+        push @keys, { key => $key, name => $name, value => $value, label => "$name$value" };
+    }
+    push @keys, { key => 'adapters', name => 'adapters', value => 'true', label => 'lora' } if ($about{'run.adapters'} // '') eq 'true';
+    push @keys, map { +{ key => 'reward', name => 'reward', value => $_, label => $_ } } as_word($about{'run.reward'} // '') if has_own_reward(\%about);
+    return { method => $method // $setting, keys => \@keys };
+}
+
 # A run's file lists the keys that decide it, as run.decides (src/loop/decides.c). These two stand in for the list in files that are older than it:
 # no key is ever added here.
 my $DECIDES = qr/(?:reward\z|(?:reward|advantage|prompts|finetune|weight|behaviour|solver|sampler|evaluate|data|sprites|scenes|base|model|pretrain|lora|sd3|classifier_a|quality|parallel)\.)/;
@@ -36,10 +68,9 @@ my $MEASURED = qr/(?:evaluate\.(?:metrics|rewards|trajectory)|prompts\.others(?:
 sub deciding {
     my ($about, $values) = @_;
     return map { reverse /\A([!+]?)(.*)/ } split ' ', $about->{'run.decides'} if defined $about->{'run.decides'};
-    my ($method, @labels) = split /-/, $about->{'run.setting'} // '';
-    my %sections = map { $_ => 1 } $method // (), ($values->{reward} // '') =~ /\b[a-z]\w*/g;
+    my %sections = map { $_ => 1 } $about->{'run.method'} // (), ($values->{reward} // '') =~ /\b[a-z]\w*/g;
     my %marks = map { $_ => defined $about->{"run.$_"} ? '!' : '' } grep { /\A$DECIDES/ && !/\A$MEASURED/ || /\A(\w+)\./ && $sections{$1} } keys %$values;
-    $marks{reward} = (grep { $_ eq $values->{reward} } @labels) ? '!' : '' if defined $values->{reward};
+    $marks{reward} = has_own_reward($about) ? '!' : '' if defined $values->{reward};
     return %marks;
 }
 
