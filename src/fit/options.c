@@ -66,6 +66,10 @@ const orw_option orw_finetune_options[] = {
      "diffusion models only: the loss is weighted by t so that an error of the network counts at most this many times; "
      "for predicted noise the weight is min(1, gain t)^2",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.clamp", ORW_BOOL, "", "false", 0, 0, NULL,
+     "cut the pixels of training samples off at black and white, -1 and 1, before they are scored and learnt, as the "
+     "authors' code does",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip",
      "a sample whose reward or loss is not finite: stop names its round, index and seed; skip leaves it out",
      ORW_STAGE_EVALUATE},

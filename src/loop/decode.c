@@ -1,4 +1,5 @@
 /* decode.c - samples of a flow in latents as images: what rewards score and what is kept to be looked at. */
+#include <math.h>
 #include <stdlib.h>
 
 #include "finetune.h"
@@ -30,9 +31,25 @@ orw_status orw_decode_samples(const orw_finetune_setup *setup, int count, const 
     return status;
 }
 
-void orw_round_samples(const orw_finetune_setup *setup, size_t count, float *x) {
+static bool are_pixels(const orw_finetune_setup *setup) {
     int height, width, channels;
     orw_network_shape(setup->network, &height, &width, &channels);
-    if (setup->decoder || height * width == 1) return;
+    return !setup->decoder && height * width > 1;
+}
+
+void orw_round_samples(const orw_finetune_setup *setup, size_t count, float *x) {
+    if (!are_pixels(setup)) return;
     for (size_t k = 0; k < count; k++) x[k] = orw_from_pixel(orw_pixel(x[k]));
+}
+
+orw_status orw_check_clamp(const orw_finetune_setup *setup) {
+    if (!orw_config_bool(setup->place->config, "finetune.clamp") || are_pixels(setup)) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "finetune.clamp: found true, but the samples are %s, which have no range; expected false",
+                     setup->decoder ? "latents" : "points");
+}
+
+void orw_clamp_samples(size_t count, float *x) {
+    for (size_t k = 0; k < count; k++)
+        if (isfinite(x[k])) x[k] = fminf(fmaxf(x[k], -1), 1);
 }

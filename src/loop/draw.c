@@ -63,6 +63,8 @@ orw_status orw_finetune_draw(orw_finetune_state *state) {
     orw_status status = orw_draw_samples(&state->behaviour.field, &state->sampler, state->side, state->setup->seed,
                                          ORW_PURPOSE_DRAW, batch->round, batch, &made);
     ORW_CALL(orw_comm_agree(state->comm, status));
+    if (orw_config_bool(state->setup->place->config, "finetune.clamp"))
+        orw_clamp_samples((size_t)batch->local * batch->D, batch->x1);
     ORW_MPI(MPI_Allreduce(MPI_IN_PLACE, &made, 1, MPI_INT64_T, MPI_SUM, orw_comm_mpi(state->comm)));
     state->evaluations += made;
     orw_finetune_clock(state, ORW_PHASE_SAMPLE);

@@ -22,6 +22,9 @@ orw_status orw_decode_samples(const orw_finetune_setup *setup, int count, const 
 /* x[count] as it is read back once it is stored in 8 bits, as real images are: so no variance lies beyond black and
  * white. Latents and points stay as they are. */
 void orw_round_samples(const orw_finetune_setup *setup, size_t count, float *x);
+/* finetune.clamp: an error where samples are not pixels; x[count] cut off at -1 and 1. What is not finite stays so. */
+orw_status orw_check_clamp(const orw_finetune_setup *setup);
+void orw_clamp_samples(size_t count, float *x);
 /* batch->part, batch->reward and batch->left_out, the same on every rank. Without finetune.on_nan = skip the first
  * reward that is not finite is an error; samples that are left out become zeros. Collective. */
 orw_status orw_score_samples(const orw_finetune_setup *setup, orw_tape *tape, uint64_t seed, orw_batch *batch);

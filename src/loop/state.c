@@ -103,6 +103,7 @@ static orw_status open_all(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     const orw_config *config = setup->place->config;
     orw_plan plan;
+    ORW_CALL(orw_check_clamp(setup));
     ORW_CALL(choose_sampler(setup, &state->sampler));
     ORW_CALL(allocate(state));
     orw_optimiser_configure(state->optimiser, config, "finetune", (int64_t)state->rounds * state->updates_per_round);
