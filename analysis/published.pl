@@ -1,10 +1,11 @@
 #!/usr/bin/env perl
-# published.pl DIR - README.md of published results, from their tables: every claim with its two verdicts and one number; what each profile holds.
+# published.pl DIR - README.md of published results, from their tables: every claim with its two verdicts and a number for each; what each profile holds.
 use strict;
 use warnings;
 use FindBin;
 use lib $FindBin::Bin, "$FindBin::Bin/perl";
-use Orw::Compare qw(published_profiles published_rows published_tables tables_alone);
+use Orw::Compare qw(is_side_study published_profiles published_rows published_tables tables_alone tests_loss);
+use Orw::Losses qw(LOSSES loss_in_words);
 use Orw::Tables qw(read_list read_provenance number tables_below);
 
 die "published.pl: expected DIR\n" unless @ARGV == 1 && -d $ARGV[0];
@@ -45,20 +46,34 @@ sub cell { my ($text) = @_; $text =~ s/[\x00-\x1f\x7f]/ /g; $text =~ s/([\\`*_{}
 sub line { print '| ', join(' | ', @_), " |\n"; return }
 sub head { line(@_); print '|---' x @_, "|\n"; return }
 
+# A line per claim and data set. The two losses may come from different profiles; where a loss has several, it has further lines.
 sub claims {
-    my @rows = map { published_rows("$folder/$_/claims.tsv") } grep { !/^(?:methods|controls|fashion)\z/ && !tables_alone($folder, $_) } @profiles;
-    my @whole = grep { $_->{quantity} eq 'the whole claim' && "$_->{paper_loss}|$_->{control_variate}" ne 'not tested|not tested' } @rows or return;
-    my %marks;
+    my @rows = map { published_rows("$folder/$_/claims.tsv") } grep { !is_side_study($_) && !tables_alone($folder, $_) } @profiles;
+    my (@lines, %marks);
+    for my $whole (grep { $_->{quantity} eq 'the whole claim' } @rows) {
+        my $data = $whole->{dataset} =~ s/[-:].*//r;
+        for my $loss (grep { tests_loss($whole, $_) } LOSSES) {
+            my ($line) = grep { $_->{claim} eq $whole->{claim} && $_->{data} eq $data && !$_->{$loss} } @lines;
+            push @lines, $line = { claim => $whole->{claim}, data => $data } unless $line;
+            $line->{$loss} = $whole;
+            $marks{"$whole->{claim}: $whole->{mark}"} = 1 if $whole->{mark} ne '-';
+        }
+    }
+    return unless @lines;
     print "## At a glance\n\nEach [claim](../../analysis/paper/claims.tsv) has a verdict for the paper's loss and one with our ",
-        "[control variate](../../docs/methods.md#the-control-variate).\nThe example is one of the numbers that decide, with its 95 % interval.\n\n";
-    head('claim', 'profile, data', "the paper's loss", 'with the control variate', 'rules', 'example', 'paper', 'ours', 'seeds');
-    for my $whole (sort { substr($a->{claim}, 1) <=> substr($b->{claim}, 1) } @whole) {
-        my $marked = $whole->{mark} eq '-' ? '' : ' †';
-        $marks{"$whole->{claim}: $whole->{mark}"} = 1 if $marked;
-        line(map { cell($_) } "$whole->{claim} $EXAMPLE{ $whole->{claim} }[0]", "$whole->{profile}, " . $whole->{dataset} =~ s/[-:].*//r,
-            (map { $_ eq 'not tested' ? $_ : "$_$marked" } @$whole{qw(paper_loss control_variate)}), $whole->{rules}, example($whole, @rows));
+        "[control variate](../../docs/methods.md#the-control-variate).\nBehind each stand its profile, the version of its rules and one of the numbers ",
+        "that decide, with its 95 % interval. Profiles differ in more than the loss.\n\n";
+    head('claim', 'data', map { loss_in_words($_) } LOSSES);
+    for my $line (sort { substr($a->{claim}, 1) <=> substr($b->{claim}, 1) } @lines) {
+        line(cell("$line->{claim} $EXAMPLE{ $line->{claim} }[0]"), cell($line->{data}), map { verdict($line->{$_}, $_, @rows) } LOSSES);
     }
     print "\n", %marks ? '† Until fresh seeds decide. ' . cell(join '; ', sort keys %marks) . ".\n\n" : '';
+}
+
+sub verdict {
+    my ($whole, $loss, @rows) = @_;
+    return 'not tested' unless $whole;
+    return '**' . cell($whole->{$loss}) . '**' . ($whole->{mark} eq '-' ? '' : ' †') . cell(" ($whole->{profile}, rules $whole->{rules})" . example($whole, $loss, @rows));
 }
 
 # Comparisons of methods decide no claim, but what they show of the paper's loss is not kept back.
@@ -68,16 +83,20 @@ sub short_runs {
         cell(join ', ', map { "$_->{claim} $_->{paper_loss}" } @rows), ".\n\n";
 }
 
+# Of the loss that is not the main sweep's, settings begin with its name.
 sub example {
-    my ($whole, @rows) = @_;
+    my ($whole, $loss, @rows) = @_;
     my (undef, $quantity, $setting) = @{ $EXAMPLE{ $whole->{claim} } };
-    for my $row (grep { "@$_{qw(claim profile dataset)}" eq "@$whole{qw(claim profile dataset)}" } @rows) {
-        next unless index($row->{quantity}, $quantity) == 0 && defined number($row->{ours}) && $row->{setting} =~ /^$setting(?:, tau=\S+)?/;
+    my @own = grep { "@$_{qw(claim profile dataset)}" eq "@$whole{qw(claim profile dataset)}" } @rows;
+    my $name = loss_in_words($loss) . ': ';
+    $name = '' unless grep { index($_->{setting}, $name) == 0 } @own;
+    for my $row (@own) {
+        next unless index($row->{quantity}, $quantity) == 0 && defined number($row->{ours}) && $row->{setting} =~ /^\Q$name\E\K$setting(?:, tau=\S+)?/;
         my $what = join ', ', grep { length } $quantity, $&;
         my $interval = defined number($row->{low}) ? ' (' . join(' to ', within($quantity, @$row{qw(low high)})) . ')' : '';
-        return ($what, $row->{paper}, "$row->{ours}$interval", $row->{n});
+        return "; $what: $row->{ours}$interval, $row->{n} seeds" . ($row->{paper} eq '-' ? '' : "; paper: $row->{paper}");
     }
-    return ('-') x 4;
+    return '';
 }
 
 # A share's interval ends at 0 and 1, as in the figures.

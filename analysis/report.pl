@@ -204,13 +204,13 @@ sub summary {
 
 sub duration { my ($s) = @_; return $s < 90 ? sprintf '%.0f s', $s : $s < 5400 ? sprintf '%.0f min', $s / 60 : sprintf '%.1f h', $s / 3600 }
 
-# The line whose verdicts the report gives for a claim: the published evidence's where there is some, of the same experiment if one was run here.
+# The line whose verdict the report gives for a claim and a loss: the published evidence's where there is some, of the same experiment if one was run here.
 sub deciding {
-    my ($whole) = @_;
+    my ($whole, $loss) = @_;
     return $whole unless defined $evidence;
     my ($there) = grep { defined } map { $judged_there->{$_} } "$whole->{claim}|$whole->{dataset}",
         defined $whole->{experiment} ? "$whole->{claim}|$whole->{experiment}" : $whole->{claim};
-    return $there // { map { $_ => 'not published' } LOSSES };
+    return $there ? $there->{$loss} : { $loss => 'not published' };
 }
 
 sub is_marked { return ($_[0]{mark} // '-') ne '-' }
@@ -223,8 +223,8 @@ sub overview {
     for my $loss (LOSSES) {
         my (%count, @claims);
         for my $whole (@whole) {
-            my $verdict = deciding($whole)->{$loss};
-            my $words = $whole->{claim} . ($verdict ne 'not tested' && is_marked(deciding($whole)) ? ' †' : '');
+            my $verdict = deciding($whole, $loss)->{$loss};
+            my $words = $whole->{claim} . ($verdict ne 'not tested' && is_marked(deciding($whole, $loss)) ? ' †' : '');
             push @claims, '<a href="#' . claim_id($whole) . '">' . ${ verdict($verdict, $words) } . '</a>';
             $count{$verdict}++;
         }
@@ -236,10 +236,12 @@ sub overview {
 
 sub two_verdicts {
     my ($whole) = @_;
-    my $there = deciding($whole);
-    my $told = $there == $whole ? $whole->{reason} : "here: $whole->{paper_loss} / $whole->{control_variate}";
-    $told = 'as published' . ($there->{dataset} eq $whole->{dataset} ? '' : ", on $there->{dataset}") . rules_of($there) . "; $told" if $there->{profile};
-    return ('<div class=both>', (map { '<div>' . element('div class=say', loss_in_words($_)) . ${ verdict($there->{$_}) } . '</div>' } LOSSES), '</div>',
+    my %there = map { $_ => deciding($whole, $_) } LOSSES;
+    my $told = defined $evidence ? "here: $whole->{paper_loss} / $whole->{control_variate}" : $whole->{reason};
+    my @sources = map { 'as published' . ($_->{dataset} eq $whole->{dataset} ? '' : ", on $_->{dataset}") . rules_of($_) } grep { $_->{profile} } @there{ (LOSSES) };
+    pop @sources if @sources == 2 && $sources[0] eq $sources[1];
+    $told = join(' / ', @sources) . "; $told" if @sources;
+    return ('<div class=both>', (map { '<div>' . element('div class=say', loss_in_words($_)) . ${ verdict($there{$_}{$_}) } . '</div>' } LOSSES), '</div>',
         element('div class=say', $told, rules_of($whole)));
 }
 

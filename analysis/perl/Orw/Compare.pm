@@ -10,9 +10,9 @@ use File::Temp qw(tempdir);
 use Orw::Losses qw(LOSSES);
 use Orw::Tables qw(lines_of read_list number tables_below t_value);
 use Orw::Text qw(warning);
-our @EXPORT_OK = qw(tables_alone published_profiles evidence_profiles published_tables published_rows published_claims published_verdicts agreement COLUMNS);
+our @EXPORT_OK = qw(tables_alone published_profiles evidence_profiles published_tables published_rows published_claims published_verdicts is_side_study tests_loss agreement COLUMNS);
 
-our @PROFILES = qw(paper standard photographs cubes quick methods controls fashion smoke); # the best evidence first
+our @PROFILES = qw(paper standard plain photographs cubes quick methods controls fashion smoke); # the best evidence first
 use constant COLUMNS => qw(claim quantity setting paper ours low high n verdict dataset profile published published_low published_high
     agreement experiment rules paper_loss control_variate mark);
 my $FIRST_COLUMNS = 15;                         # of the first release, whose rules are version 1
@@ -51,17 +51,26 @@ sub published_rows {
 # The same by "claim|quantity|setting|dataset".
 sub published_claims { return { map { join('|', @$_{qw(claim quantity setting dataset)}) => $_ } published_rows($_[0]) } }
 
-# Verdicts on claims as a whole, each of the best profile that tests it, { verdict, dataset }: by "claim|dataset", by "claim|experiment" on whatever
-# data set, and by the claim alone.
+# Profiles that compare methods or settings: they decide no claim.
+sub is_side_study { return $_[0] =~ /\A(?:methods|controls|fashion)\z/ }
+
+# Whether the line of a whole claim has a verdict for a loss.
+sub tests_loss { my ($row, $loss) = @_; return $row->{$loss} !~ /\A(?:not tested|unknown)\z/ }
+
+# The lines of whole claims as { LOSS => line }, for each loss from the best profile that tests it: by "claim|dataset", by "claim|experiment" on
+# whatever data set, and by the claim alone. A side study counts only where no other profile has the claim.
 sub published_verdicts {
     my ($folder) = @_;
     my %verdicts;
     for my $profile (evidence_profiles($folder)) {
         my $here = published_claims("$folder/$profile/claims.tsv");
         for my $row (map { $here->{$_} } sort keys %$here) {
-            next if $row->{quantity} ne 'the whole claim' || !grep { !/\A(?:not tested|unknown)\z/ } @$row{ 'verdict', LOSSES };
-            $verdicts{"$row->{claim}|$_"} //= $row for grep { $_ ne '-' } @$row{qw(dataset experiment)};
-            $verdicts{ $row->{claim} } //= $row;
+            next if $row->{quantity} ne 'the whole claim' || !grep { tests_loss($row, $_) } 'verdict', LOSSES;
+            for my $key ($row->{claim}, map { "$row->{claim}|$_" } grep { $_ ne '-' } @$row{qw(dataset experiment)}) {
+                my $lines = $verdicts{$key} //= { map { $_ => $row } LOSSES };
+                next if is_side_study($profile);
+                $lines->{$_} = $row for grep { tests_loss($row, $_) && !tests_loss($lines->{$_}, $_) } LOSSES;
+            }
         }
     }
     return \%verdicts;
