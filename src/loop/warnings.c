@@ -42,6 +42,12 @@ static double growing_everywhere(const orw_method *method, const orw_batch *batc
     return share;
 }
 
+static int64_t refreshes_of(const orw_finetune_state *state) {
+    const int every =
+        state->behaviour.refresh > state->updates_per_round ? state->behaviour.refresh : state->updates_per_round;
+    return (int64_t)state->rounds * state->updates_per_round / every;
+}
+
 /* Once, before a long run: the limit would do it good. Without alpha the places where errors grow soon have no samples;
  * advantages have no common weight to speak of. On digits runs strayed with 0.12 of the samples there, one of two
  * began to with 0.02, and none with 0.008 (experiments/target_image, "Controls"). */
@@ -49,9 +55,7 @@ static void warn_of_growth(const orw_finetune_state *state) {
     enum { SHORT = 50 }; /* refreshes; digits stray after 50 to 75 */
     const double few = 0.015;
     const orw_method *method = state->setup->method;
-    const int every =
-        state->behaviour.refresh > state->updates_per_round ? state->behaviour.refresh : state->updates_per_round;
-    const int64_t refreshes = (int64_t)state->rounds * state->updates_per_round / every;
+    const int64_t refreshes = refreshes_of(state);
     if (!method->online || method->compares || method->group) return;
     if (method->alpha == 0 || refreshes <= SHORT) return;
     if (method->control_variate == 0 || method->limit != ORW_LIMIT_NONE) return;
@@ -62,7 +66,7 @@ static void warn_of_growth(const orw_finetune_state *state) {
         taken += state->batch->common_weight[i] / (double)state->batch->plan.batch;
     orw_warn("weight.control_variate takes out %.3g, and up to %.0f %% of the samples will stay where weight and alpha "
              "are less: "
-             "over %lld refreshes the model may stray there; expected weight.control_limit = local, or stable%s",
+             "over %lld refreshes the model may stray there; expected weight.control_limit = stable%s",
              taken, 100 * share, (long long)refreshes,
              method->normalise == ORW_NORMALISE_NONE ? " and weight.normalise = mean" : "");
 }
@@ -74,6 +78,17 @@ static void warn_of_limit(const orw_finetune_state *state) {
     if (orw_config_real(config, "weight.control_variate") == 0)
         orw_warn("weight.control_limit = %s does nothing: weight.control_variate is 0",
                  orw_config_text(config, "weight.control_limit"));
+}
+
+/* The local control variate does not come to rest where the paper's loss does (docs/methods.md). */
+static void warn_of_drift(const orw_finetune_state *state) {
+    enum { SHORT = 100 }; /* refreshes */
+    const orw_method *method = state->setup->method;
+    if (!method->online || method->compares || method->group || method->alpha == 0) return;
+    if (method->limit != ORW_LIMIT_LOCAL || method->control_variate == 0 || refreshes_of(state) <= SHORT) return;
+    orw_warn("weight.control_limit = local: over %lld refreshes the reward may rise past the level at which alpha = %g "
+             "holds the paper's loss; to stay there, use stable with normalised weights, or weight.control_variate = 0",
+             (long long)refreshes_of(state), method->alpha);
 }
 
 /* Methods that look at steps alone take their times from the sampler. */
@@ -123,6 +138,7 @@ static void warn_of_weights(const orw_finetune_state *state) {
 
 void orw_finetune_warn_of_settings(const orw_finetune_state *state) {
     warn_of_limit(state);
+    warn_of_drift(state);
     warn_of_time(state);
     warn_of_guidance(state);
 }

@@ -253,7 +253,7 @@ is $? 0 "a reward called like another one's deviation: $(tail -n 1 one.log)"
 long="--set weight.control_variate=1 --set weight.tau=1000 --set weight.normalise=mean --set finetune.rounds=51 --set finetune.updates_per_round=1 --set evaluate.every=51"
 # shellcheck disable=SC2086
 one $long --out long
-is "$? $(grep -c '^warning: weight.control_variate takes out 1, .*over 51 refreshes.*expected weight.control_limit = local, or stable' one.log)" "0 1" "is warned of"
+is "$? $(grep -c '^warning: weight.control_variate takes out 1, .*over 51 refreshes.*expected weight.control_limit = stable$' one.log)" "0 1" "is warned of"
 # shellcheck disable=SC2086
 one $long --set weight.control_limit=stable --out stable
 is "$? $(grep -c warning one.log)" "0 0" "but not with the limit"
@@ -266,6 +266,13 @@ is "$? $(grep -c 'goes on at round 51' one.log)" "0 1" "an interrupted run may g
 # shellcheck disable=SC2086
 one $long --set sweep.only="awm=0.5 seeds=1" --out advantages
 is "$? $(grep -c 'warning: weight.control_variate' one.log)" "0 0" "nor where weights are advantages"
+found=
+for rounds in 100 101; do
+    # shellcheck disable=SC2086
+    one $long --set weight.control_limit=local --set finetune.rounds=$rounds --set evaluate.every=101 --out local$rounds
+    found="$found$?$(grep -c "^warning: weight.control_limit = local: over $rounds refreshes .* alpha = 0.5" one.log) "
+done
+is "$found" "00 01 " "a long run with the local limit is told that it may not come to rest"
 
 # ---- a law of t for a method that takes its times from the sampler's steps
 found=
