@@ -37,6 +37,8 @@ typedef enum orw_status {
 
 /* Formats one line (no newline) as this process's error text and returns `status`. */
 orw_status orw_error(orw_status status, const char *format, ...) __attribute__((format(printf, 2, 3)));
+/* `status`; where it is bad input, the error's text now begins with where that came from. */
+orw_status orw_blame(const char *origin, orw_status status);
 /* The last error's line; "" if there was none. Owned by the library. */
 const char *orw_error_text(void);
 
@@ -50,6 +52,10 @@ orw_status orw_guarded(orw_status (*look)(void *context), void *context, const c
 
 /* Levenshtein's distance of two words of up to 63 bytes (the rest is not looked at): errors offer the nearest name. */
 int orw_edit_distance(const char *a, const char *b);
+
+/* Which of "this|that|other" the `length` bytes of `word` are, from 0; -1: none. And whether a whole word is one. */
+int orw_choice_of(const char *choices, const char *word, size_t length);
+bool orw_is_choice(const char *choices, const char *word);
 
 /* The fewest digits that read back as the same double: equal numbers have equal texts, different ones different. */
 enum { ORW_REAL_CHARACTERS = 32 };

@@ -22,7 +22,7 @@ bool orw_option_decides(const orw_option *option, const char *stages) {
         char one[64];
         stage += *stage == '|';
         snprintf(one, sizeof one, "%.*s", (int)strcspn(stage, "|"), stage);
-        if (orw_text_is_choice(stages, one)) return true;
+        if (orw_is_choice(stages, one)) return true;
     }
     return !own;
 }

@@ -89,7 +89,7 @@ static bool canonical_real(const orw_option *option, const char *item, char *can
 }
 
 static bool canonical_choice(const orw_option *option, const char *item, char *canonical, size_t capacity) {
-    if (!orw_text_is_choice(option->choices, item)) return false;
+    if (!orw_is_choice(option->choices, item)) return false;
     snprintf(canonical, capacity, "%s", item);
     return true;
 }

@@ -23,6 +23,10 @@ orw_status orw_error(orw_status status, const char *format, ...) {
     return status;
 }
 
+orw_status orw_blame(const char *origin, orw_status status) {
+    return status == ORW_ERR_INPUT ? orw_error(status, "%s: %s", origin, last_error) : status;
+}
+
 const char *orw_error_text(void) {
     return last_error;
 }

@@ -68,13 +68,17 @@ bool orw_text_next_item(const char **cursor, const char **item, size_t *length) 
     return true;
 }
 
-bool orw_text_is_choice(const char *choices, const char *word) {
-    size_t length = strlen(word);
-    for (const char *choice = choices; choice; choice = strchr(choice, '|')) {
-        if (*choice == '|') choice++;
-        if (length > 0 && strcspn(choice, "|") == length && strncmp(choice, word, length) == 0) return true;
+int orw_choice_of(const char *choices, const char *word, size_t length) {
+    for (int i = 0; *choices; i++) {
+        const size_t own = strcspn(choices, "|");
+        if (own == length && strncmp(choices, word, length) == 0) return i;
+        choices += own + (choices[own] == '|');
     }
-    return false;
+    return -1;
+}
+
+bool orw_is_choice(const char *choices, const char *word) {
+    return orw_choice_of(choices, word, strlen(word)) >= 0;
 }
 
 void orw_real_text(double value, char text[ORW_REAL_CHARACTERS]) {

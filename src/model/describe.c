@@ -30,15 +30,6 @@ orw_status orw_describe_bool(orw_network *network, const orw_dictionary *given, 
     return orw_dictionary_set(network->description, key, "%s", *value ? "true" : "false");
 }
 
-int orw_choice_of(const char *choices, const char *word, size_t length) {
-    for (int i = 0; *choices; i++) {
-        const size_t own = strcspn(choices, "|");
-        if (own == length && strncmp(choices, word, length) == 0) return i;
-        choices += own + (choices[own] == '|');
-    }
-    return -1;
-}
-
 orw_status orw_describe_choice(orw_network *network, const orw_dictionary *given, const char *key, const char *choices,
                                int *value) {
     const char *text = orw_dictionary_get(given, key), *word = text ? text : choices;

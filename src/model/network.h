@@ -96,7 +96,6 @@ orw_status orw_describe_bool(orw_network *network, const orw_dictionary *given, 
 /* One of `choices`, "conv|resnet", by its number; the first where none is given. */
 orw_status orw_describe_choice(orw_network *network, const orw_dictionary *given, const char *key, const char *choices,
                                int *value);
-int orw_choice_of(const char *choices, const char *word, size_t length); /* -1: none of them */
 /* A list of 1 .. capacity integers, each in [minimum, maximum]. */
 orw_status orw_describe_ints(orw_network *network, const orw_dictionary *given, const char *key, const char *fallback,
                              int minimum, int maximum, int capacity, int *values, int *count);
