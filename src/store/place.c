@@ -7,16 +7,16 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "orw/local.h"
 #include "orw/place.h"
 
 static const char *const generations[] = {ORW_CHECKPOINT, ORW_CHECKPOINT_PREVIOUS};
 enum { GENERATIONS = sizeof generations / sizeof *generations };
 
 char *orw_place_identity(const orw_config *config, const char *stages, const char *parents) {
-    char *settings = orw_config_identity(config, stages), *both = NULL;
-    if (settings && asprintf(&both, "%s%s", settings, parents) < 0) both = NULL;
-    free(settings);
-    return both;
+    ORW_LOCAL(orw_free) char *settings = orw_config_identity(config, stages);
+    char *both;
+    return settings && asprintf(&both, "%s%s", settings, parents) >= 0 ? both : NULL;
 }
 
 orw_status orw_place_path(const orw_place *place, const char *name, char *path, size_t capacity) {
@@ -24,6 +24,9 @@ orw_status orw_place_path(const orw_place *place, const char *name, char *path, 
     return orw_error(ORW_ERR_INPUT, "%s: the path is too long; expected fewer than %zu characters", place->directory,
                      capacity);
 }
+
+/* DIRECTORY/name until the end of the block. A path that is too long is the system's to refuse. */
+#define IN(place, name) ORW_FORMAT("%s/%s", (place)->directory, name)
 
 /* The value in the first of the lines "KEY = VALUE" with this key, of `length` characters; NULL: there is none. */
 static const char *value_of(const char *lines, const char *key, size_t length) {
@@ -62,11 +65,8 @@ orw_status orw_place_damaged(const orw_place *place, orw_status status) {
 }
 
 static bool is_same(const orw_place *place, const char *identity) {
-    char *theirs = compared_part(place, identity), *ours = compared_part(place, place->identity);
-    bool same = theirs && ours && strcmp(theirs, ours) == 0;
-    free(theirs);
-    free(ours);
-    return same;
+    ORW_LOCAL(orw_free) char *theirs = compared_part(place, identity), *ours = compared_part(place, place->identity);
+    return theirs && ours && strcmp(theirs, ours) == 0;
 }
 
 /* What lies in a directory; changes nothing. */
@@ -76,28 +76,20 @@ typedef struct finding {
     char sources[65]; /* of what is complete and ours, where it was made by other code than ours; else "" */
 } finding;
 
-/* By whose code? A result that does not say is older than the digest, so by other code, too. */
-static void look_at_code(const orw_place *place, const orw_dictionary *found, finding *what) {
+/* Is it what the place asks for, and by whose code? One that does not say is older than the digest, so by other code,
+ * too. One that cannot be read is refused: it may have cost days. */
+static orw_status look_at_result(const orw_place *place, const char *path, finding *what) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *found = NULL;
+    ORW_CALL(orw_dictionary_create(&found));
+    ORW_CALL(orw_place_damaged(place, orw_run_file_provenance(path, found)));
+    const char *identity = orw_dictionary_get(found, "identity");
     const char *ours = orw_dictionary_get(place->about, "sources"), *theirs = orw_dictionary_get(found, "sources");
+    what->foreign = !identity || !is_same(place, identity);
+    if (what->foreign) return ORW_OK;
+    what->state = ORW_PLACE_COMPLETE;
     if (!theirs) theirs = "unknown";
     if (ours && strcmp(ours, theirs) != 0) snprintf(what->sources, sizeof what->sources, "%s", theirs);
-}
-
-/* Is it what the place asks for? One that cannot be read is refused: it may have cost days. */
-static orw_status look_at_result(const orw_place *place, const char *path, finding *what) {
-    orw_dictionary *found = NULL;
-    ORW_CALL(orw_dictionary_create(&found));
-    orw_status status = orw_run_file_provenance(path, found);
-    if (status == ORW_OK) {
-        const char *identity = orw_dictionary_get(found, "identity");
-        what->foreign = !identity || !is_same(place, identity);
-        if (!what->foreign) {
-            what->state = ORW_PLACE_COMPLETE;
-            look_at_code(place, found, what);
-        }
-    }
-    orw_dictionary_destroy(&found);
-    return orw_place_damaged(place, status);
+    return ORW_OK;
 }
 
 /* What figures are made from must be whole, too. */
@@ -128,20 +120,24 @@ static orw_status look(const orw_place *place, const char *final, finding *what)
 
 /* Identity of the newest generation that can be read; caller frees. NULL: none can, and loading it will say why. */
 static char *interrupted_identity(const orw_place *place) {
-    char path[ORW_PATH], *text = NULL;
-    for (int i = 0; i < GENERATIONS && !text; i++)
-        if (orw_place_path(place, generations[i], path, sizeof path) == ORW_OK && orw_file_exists(path) &&
-            orw_checkpoint_identity(path, &text) != ORW_OK)
-            text = NULL;
-    return text;
+    for (int i = 0; i < GENERATIONS; i++) {
+        char *text, *path = IN(place, generations[i]);
+        if (orw_file_exists(path) && orw_checkpoint_identity(path, &text) == ORW_OK) return text;
+    }
+    return NULL;
 }
 
 /* Is it what the place asks for, and can go on? `untold`: the answer where no checkpoint can be read. */
 static bool goes_on(const orw_place *place, bool untold) {
-    char *theirs = interrupted_identity(place);
-    bool same = theirs ? is_same(place, theirs) : untold;
-    free(theirs);
-    return same;
+    ORW_LOCAL(orw_free) char *theirs = interrupted_identity(place);
+    return theirs ? is_same(place, theirs) : untold;
+}
+
+/* How an identity differs from what is asked for, in words. Caller frees; NULL: no memory. */
+static char *differences_of(const orw_place *place, const char *identity) {
+    ORW_LOCAL(orw_free) char *theirs = compared_part(place, identity), *ours = compared_part(place, place->identity);
+    bool unused;
+    return theirs && ours ? orw_identity_differences(theirs, ours, &unused) : NULL;
 }
 
 /* ---------------------------------------------------------------- names beside it ------------------------------- */
@@ -178,102 +174,72 @@ static int length_of(const orw_place *place, const char *identity) {
     return length ? atoi(length) : 0;
 }
 
-/* How the checkpoint differs from what is asked for; *had: its length, where it differs in nothing else, or 0. Caller
- * frees; NULL: it cannot be told. */
-static char *differences_of(const orw_place *place, const char *checkpoint, int *had) {
-    char *all = NULL, *theirs = NULL, *text = NULL;
-    bool settings;
-    if (orw_checkpoint_identity(checkpoint, &all) == ORW_OK) theirs = compared_part(place, all);
-    if (theirs) text = orw_identity_differences(theirs, place->identity, &settings);
-    free(all);
-    const size_t key = place->extend ? strlen(place->extend) : 0;
-    const bool only = text && key && strncmp(text, place->extend, key) == 0 && text[key] == ' ' && !strstr(text, "; ");
-    *had = only ? length_of(place, theirs) : 0;
-    free(theirs);
-    return text;
+/* The length of an identity that differs from what is asked for in nothing else, or 0. */
+static int length_alone(const orw_place *place, const char *identity) {
+    ORW_LOCAL(orw_free) char *text = place->extend && identity ? differences_of(place, identity) : NULL;
+    const bool alone = text && orw_choice_of(place->extend, text, strcspn(text, " ")) == 0 && !strstr(text, "; ");
+    return alone ? length_of(place, identity) : 0;
 }
 
-/* By the newest generation that can be read. */
 bool orw_place_extends(const orw_place *place) {
-    char path[ORW_PATH], *text = NULL;
-    int had = 0;
-    for (int i = 0; i < GENERATIONS && place->extend && !text; i++)
-        if (orw_place_path(place, generations[i], path, sizeof path) == ORW_OK && orw_file_exists(path))
-            text = differences_of(place, path, &had);
-    free(text);
-    return had > 0;
+    ORW_LOCAL(orw_free) char *theirs = place->extend ? interrupted_identity(place) : NULL;
+    return length_alone(place, theirs) > 0;
 }
 
 /* The same file under another name, which costs no room on the disk where the file system has links. */
 static orw_status share_file(const char *from, const char *to) {
-    void *bytes = NULL;
+    ORW_LOCAL(orw_free) void *bytes = NULL;
     size_t count = 0;
     if ((unlink(to) == 0 || errno == ENOENT) && link(from, to) == 0) return ORW_OK;
     ORW_CALL(orw_read_file(from, &bytes, &count));
-    orw_status status = orw_replace_file(to, bytes, count);
-    free(bytes);
-    return status;
+    return orw_replace_file(to, bytes, count);
 }
 
 /* Before the complete result makes room: can its state go on as what is asked for? */
 static orw_status check_extension(const orw_place *place) {
-    char path[ORW_PATH];
-    int had = 0;
-    ORW_CALL(orw_place_path(place, state_name, path, sizeof path));
+    ORW_LOCAL(orw_free) char *theirs = NULL;
+    const char *path = IN(place, state_name);
     if (!orw_file_exists(path))
         return orw_error(ORW_ERR_INPUT, "--extend: %s: not there, expected it kept by checkpoint.keep = true", path);
-    char *text = differences_of(place, path, &had);
-    const int asked = length_of(place, place->identity);
-    orw_status status = ORW_OK;
+    const bool read = orw_checkpoint_identity(path, &theirs) == ORW_OK;
+    ORW_LOCAL(orw_free) char *text = read ? differences_of(place, theirs) : NULL;
+    const int had = read ? length_alone(place, theirs) : 0, asked = length_of(place, place->identity);
     if (had == 0)
-        status = orw_error(ORW_ERR_INPUT, "--extend: %s was made with other settings, expected another %s alone: %s",
-                           place->directory, place->extend, text ? text : orw_error_text());
-    else if (asked < had)
-        status = orw_error(ORW_ERR_INPUT, "--extend: %s has %s = %d, expected more and not %d", place->directory,
-                           place->extend, had, asked);
-    free(text);
-    return status;
+        return orw_error(ORW_ERR_INPUT, "--extend: %s was made with other settings, expected another %s alone: %s",
+                         place->directory, place->extend, text ? text : orw_error_text());
+    if (asked >= had) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "--extend: %s has %s = %d, expected more and not %d", place->directory,
+                     place->extend, had, asked);
 }
 
 /* What the rounds so far have left in a folder, ASIDE/NAME/round-*: the longer run has it, too. */
-static orw_status share_rounds(const char *aside, const char *directory, const char *name) {
-    char from[2 * ORW_PATH], to[2 * ORW_PATH];
-    orw_status status = ORW_OK;
-    snprintf(from, sizeof from, "%s/%s", aside, name);
+static orw_status share_rounds(const char *aside, const orw_place *place, const char *name) {
+    const char *from = ORW_FORMAT("%s/%s", aside, name), *to = IN(place, name);
     DIR *all = opendir(from);
-    snprintf(to, sizeof to, "%s/%s", directory, name);
-    if (all) status = orw_make_directories(to);
-    for (const struct dirent *entry; all && status == ORW_OK && (entry = readdir(all));) {
-        if (strncmp(entry->d_name, "round-", 6) != 0) continue;
-        snprintf(from, sizeof from, "%s/%s/%s", aside, name, entry->d_name);
-        snprintf(to, sizeof to, "%s/%s/%s", directory, name, entry->d_name);
-        status = share_file(from, to);
-    }
+    orw_status status = all ? orw_make_directories(to) : ORW_OK;
+    for (const struct dirent *entry; all && status == ORW_OK && (entry = readdir(all));)
+        if (strncmp(entry->d_name, "round-", 6) == 0)
+            status = share_file(ORW_FORMAT("%s/%s", from, entry->d_name), ORW_FORMAT("%s/%s", to, entry->d_name));
     if (all) closedir(all);
     return status;
 }
 
 /* The state of DIRECTORY.replaced-N as the checkpoint of the directory. If it cannot be, all is as it was before. */
 static orw_status bring_state(const orw_place *place, int number) {
-    char aside[ORW_PATH], from[ORW_PATH + 64], to[ORW_PATH];
+    char aside[ORW_PATH];
     ORW_CALL(path_aside(place, number, aside));
-    snprintf(from, sizeof from, "%s/%s", aside, state_name);
-    ORW_CALL(orw_place_path(place, generations[0], to, sizeof to));
-    orw_status status = share_file(from, to);
+    const orw_status status = share_file(ORW_FORMAT("%s/%s", aside, state_name), IN(place, generations[0]));
     if (status != ORW_OK && rmdir(place->directory) == 0 && rename(aside, place->directory) == 0)
         orw_warn("%s: is back where it was", place->directory);
-    if (status == ORW_OK && (share_rounds(aside, place->directory, "samples") != ORW_OK ||
-                             share_rounds(aside, place->directory, "policies") != ORW_OK))
+    if (status == ORW_OK &&
+        (share_rounds(aside, place, "samples") != ORW_OK || share_rounds(aside, place, "policies") != ORW_OK))
         orw_warn("%s: samples and policies of its first rounds stay in %s: %s", place->directory, aside,
                  orw_error_text());
     return status;
 }
 
 void orw_place_keep_state(const orw_place *place) {
-    char from[ORW_PATH], to[ORW_PATH];
-    if (orw_comm_rank(place->comm) != 0) return;
-    if (orw_place_path(place, generations[0], from, sizeof from) != ORW_OK ||
-        orw_place_path(place, state_name, to, sizeof to) != ORW_OK || share_file(from, to) != ORW_OK)
+    if (orw_comm_rank(place->comm) == 0 && share_file(IN(place, generations[0]), IN(place, state_name)) != ORW_OK)
         orw_warn("%s: its state could not be kept: %s", place->directory, orw_error_text());
 }
 
@@ -421,20 +387,12 @@ orw_status orw_place_inspect(const orw_place *place, const char *final, orw_plac
 
 /* A checkpoint that loading would refuse: says so before anything is done. */
 static orw_status refuse_early(const orw_place *place) {
-    char *theirs = interrupted_identity(place), *old = compared_part(place, theirs ? theirs : ""), *text = NULL;
-    char *now = compared_part(place, place->identity);
-    bool unused;
-    if (old && now) text = orw_identity_differences(old, now, &unused);
-    orw_status status = text ? orw_error(ORW_ERR_INPUT,
-                                         "%s: what was interrupted there belongs to another experiment: its identity "
-                                         "differs: %s; expected the same settings, another --out, or --allow-change",
-                                         place->directory, text)
-                             : orw_error(ORW_ERR_SYSTEM, "out of memory");
-    free(text);
-    free(now);
-    free(old);
-    free(theirs);
-    return status;
+    ORW_LOCAL(orw_free) char *theirs = interrupted_identity(place), *text = differences_of(place, theirs ? theirs : "");
+    if (!text) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: what was interrupted there belongs to another experiment: its identity "
+                     "differs: %s; expected the same settings, another --out, or --allow-change",
+                     place->directory, text);
 }
 
 /* Do two values, each to its line's end, name the same things? Weights of a sum make no columns. */
@@ -451,19 +409,17 @@ static bool name_the_same(const char *one, const char *other) {
 /* The tables of what was interrupted go on: what decides their columns cannot change. */
 static orw_status refuse_columns(const orw_place *place) {
     const char *const *keys = place->columns;
-    char *theirs = interrupted_identity(place);
-    orw_status status = ORW_OK;
-    for (size_t k = 0; keys && keys[k] && theirs && status == ORW_OK; k++) {
+    ORW_LOCAL(orw_free) char *theirs = interrupted_identity(place);
+    for (size_t k = 0; keys && keys[k] && theirs; k++) {
         const char *old = value_of(theirs, keys[k], strlen(keys[k]));
         const char *now = value_of(place->identity, keys[k], strlen(keys[k]));
         if (old && now && !name_the_same(old, now))
-            status = orw_error(ORW_ERR_INPUT,
-                               "--allow-change: %s was interrupted with %s = %.*s, which its tables have columns for; "
-                               "found %.*s, expected the same or another --out",
-                               place->directory, keys[k], (int)strcspn(old, "\n"), old, (int)strcspn(now, "\n"), now);
+            return orw_error(ORW_ERR_INPUT,
+                             "--allow-change: %s was interrupted with %s = %.*s, which its tables have columns for; "
+                             "found %.*s, expected the same or another --out",
+                             place->directory, keys[k], (int)strcspn(old, "\n"), old, (int)strcspn(now, "\n"), now);
     }
-    free(theirs);
-    return status;
+    return ORW_OK;
 }
 
 orw_status orw_place_foresee(const orw_place *place, const char *final, bool *interrupted) {
@@ -488,9 +444,7 @@ orw_status orw_place_foresee(const orw_place *place, const char *final, bool *in
 void orw_place_remove_checkpoints(const orw_place *place) {
     static const char *const names[] = {ORW_CHECKPOINT, ORW_CHECKPOINT_PREVIOUS, ORW_CHECKPOINT ".partial",
                                         ORW_CHECKPOINT ".link"}; /* the last two: of a kill */
-    char path[ORW_PATH];
-    for (int i = 0; i < 4 && orw_comm_rank(place->comm) == 0; i++)
-        if (orw_place_path(place, names[i], path, sizeof path) == ORW_OK) unlink(path);
+    for (int i = 0; i < 4 && orw_comm_rank(place->comm) == 0; i++) unlink(IN(place, names[i]));
 }
 
 const char *orw_place_name(const orw_place *place) {
