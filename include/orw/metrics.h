@@ -54,11 +54,18 @@ struct orw_metric {
     /* As an observer's. Collective. */
     orw_status (*measure)(const orw_metric *self, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
                           const float *all, double *row);
-    void (*close)(orw_metric *self); /* NULL: nothing to do */
+    void (*close)(orw_metric *self); /* NULL: the state is one of malloc, or NULL */
     orw_metric_offer offer;
     void *state; /* the metric's own */
 };
 
+/* What `look` makes of `count` samples, from number `first` of this rank's on: out[count, width]. Not collective. */
+typedef orw_status (*orw_shard_look)(const void *context, orw_tape *tape, const orw_batch *batch, int first, int count,
+                                     float *out);
+/* (*rows)[batch, width] on every rank, of which each looks at its own shards. The caller frees them, after a failure
+ * too. Collective. */
+orw_status orw_batch_look(const orw_comm *comm, orw_tape *tape, const orw_batch *batch, int width, orw_shard_look look,
+                          const void *context, float **rows);
 /* The judge's census of the whole batch: every rank classifies its own shards. Collective. */
 orw_status orw_census_of_batch(const orw_model *judge, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
                                orw_class_census *census);

@@ -2,8 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/metrics.h"
-#include "orw/reward.h"
+#include "judged.h"
 
 const orw_option orw_census_options[] = {{.key = NULL}};
 
@@ -13,24 +12,36 @@ const orw_option orw_census_options[] = {{.key = NULL}};
     _(census_confidence, "", "mean of the judge's largest probability", found.confidence)
 static const orw_column columns[] = {CENSUS(ORW_COLUMN){.name = NULL}};
 
+orw_status orw_batch_look(const orw_comm *comm, orw_tape *tape, const orw_batch *batch, int width, orw_shard_look look,
+                          const void *context, float **rows) {
+    ORW_LOCAL(orw_free) float *local = malloc(((size_t)batch->local * (size_t)width + 1) * sizeof *local);
+    *rows = malloc((size_t)batch->plan.batch * (size_t)width * sizeof **rows);
+    orw_status status =
+        local && *rows ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to judge %d samples", batch->plan.batch);
+    for (int i = 0; i < batch->local && status == ORW_OK; i += batch->plan.per_shard)
+        status = look(context, tape, batch, i, batch->plan.per_shard, local + (size_t)i * (size_t)width);
+    ORW_CALL(orw_comm_agree(comm, status));
+    return orw_gather(comm, &batch->plan, width, local, *rows);
+}
+
+orw_status orw_judged_classes(const void *judge, orw_tape *tape, const orw_batch *batch, int first, int count,
+                              float *out) {
+    const orw_model *model = judge;
+    return orw_classify(model->network, model->values, tape, count, batch->x1 + (size_t)first * batch->D, out);
+}
+
+void orw_judged_close(orw_metric *self) {
+    orw_gaussian_destroy(self->state);
+    free(self->state);
+}
+
 orw_status orw_census_of_batch(const orw_model *judge, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
                                orw_class_census *census) {
-    int classes = orw_network_outputs(judge->network), per_shard = batch->plan.per_shard;
-    float *local = malloc(((size_t)batch->local * (size_t)classes + 1) * sizeof *local);
-    float *global = malloc((size_t)batch->plan.batch * (size_t)classes * sizeof *global);
-    orw_status status =
-        local && global ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to judge %d samples", batch->plan.batch);
-    for (int i = 0; i < batch->local && status == ORW_OK; i += per_shard)
-        status = orw_classify(judge->network, judge->values, tape, per_shard, batch->x1 + (size_t)i * batch->D,
-                              local + (size_t)i * (size_t)classes);
-    status = orw_comm_agree(comm, status);
-    if (status == ORW_OK) status = orw_gather(comm, &batch->plan, classes, local, global);
-    if (status == ORW_OK &&
-        !orw_class_census_take(global, orw_batch_keep_present(batch, (size_t)classes, global), classes, census))
-        status = orw_error(ORW_ERR_SYSTEM, "no memory for a census of %d classes", classes);
-    free(global);
-    free(local);
-    return status;
+    ORW_LOCAL(orw_free) float *p = NULL;
+    const int classes = orw_network_outputs(judge->network);
+    ORW_CALL(orw_batch_look(comm, tape, batch, classes, orw_judged_classes, judge, &p));
+    if (orw_class_census_take(p, orw_batch_keep_present(batch, (size_t)classes, p), classes, census)) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "no memory for a census of %d classes", classes);
 }
 
 static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,

@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/metrics.h"
+#include "judged.h"
 
 const orw_option orw_digits_options[] = {{.key = NULL}};
 
@@ -86,15 +86,12 @@ static orw_status choose(const orw_dataset *test, int most, selection *s) {
 }
 
 static orw_status fit(const orw_dataset *test, orw_tape *tape, const selection *s, orw_digits *digits) {
-    orw_gaussian *half[2] = {NULL, NULL};
-    orw_status status = orw_features_of_images(digits->judge, tape, test, s->all, s->count, &digits->images);
-    if (status == ORW_OK) status = orw_features_of_images(digits->judge, tape, test, s->even, s->evens, &digits->even);
-    for (int h = 0; h < 2 && status == ORW_OK; h++)
-        status = orw_features_of_images(digits->judge, tape, test, s->half[h], (s->count + 1 - h) / 2, &half[h]);
-    if (status == ORW_OK) status = orw_frechet_squared(half[0], half[1], &digits->halves);
-    orw_gaussian_destroy(&half[1]);
-    orw_gaussian_destroy(&half[0]);
-    return status;
+    ORW_LOCAL(orw_gaussian_destroy) orw_gaussian *one = NULL, *other = NULL;
+    ORW_CALL(orw_features_of_images(digits->judge, tape, test, s->all, s->count, &digits->images));
+    ORW_CALL(orw_features_of_images(digits->judge, tape, test, s->even, s->evens, &digits->even));
+    ORW_CALL(orw_features_of_images(digits->judge, tape, test, s->half[0], (s->count + 1) / 2, &one));
+    ORW_CALL(orw_features_of_images(digits->judge, tape, test, s->half[1], s->count / 2, &other));
+    return orw_frechet_squared(one, other, &digits->halves);
 }
 
 orw_status orw_digits_open(orw_model *judge, const orw_dataset *test, int most, orw_digits *digits) {
@@ -138,9 +135,5 @@ static void close(orw_metric *self) {
 
 const orw_metric orw_metric_digits = {.name = "digits",
                                       .help = "the judge's digits, and Frechet distances to all and to even real ones",
-                                      .columns = columns,
-                                      .needs_judge = true,
-                                      .needs_images = true,
-                                      .open = open,
-                                      .measure = measure,
+                                      JUDGED,
                                       .close = close};

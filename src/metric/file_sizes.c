@@ -4,8 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/metrics.h"
-#include "orw/reward.h"
+#include "judged.h"
 #include "orw/wasserstein.h"
 
 const orw_option orw_file_sizes_options[] = {ORW_FILE_SIZES_KEYS(ORW_STAGE_LATER ORW_STAGE_EVALUATE), {.key = NULL}};
@@ -27,11 +26,11 @@ ORW_COLUMNS_ALL(QUALITY, COLUMNS);
 enum { CHUNK = 16 };
 
 typedef struct sizes {
+    orw_gaussian *test; /* first, for orw_judged_close */
     const orw_metric_sources *from;
     int quality;
     size_t floor; /* bytes of a blank image */
     double real;  /* of a training image, mean */
-    orw_gaussian *test;
 } sizes;
 
 /* data.frechet: how far as many training images as an evaluation has samples are from the test images, which is what a
@@ -39,17 +38,14 @@ typedef struct sizes {
 static orw_status fit_data(const orw_metric_offer *offer, sizes *own) {
     const int most = orw_config_int(offer->config, "quality.images"),
               count = orw_config_int(offer->config, "evaluate.count");
-    orw_gaussian *train = NULL;
-    orw_tape *tape = NULL;
-    double squared = 0;
+    ORW_LOCAL(orw_gaussian_destroy) orw_gaussian *train = NULL;
+    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
+    double squared;
     ORW_CALL(orw_tape_create(&tape));
-    orw_status status = orw_features_of_spread(offer->judge, tape, offer->test, most, &own->test);
-    if (status == ORW_OK) status = orw_features_of_spread(offer->judge, tape, own->from->train, count, &train);
-    if (status == ORW_OK) status = orw_frechet_squared(train, own->test, &squared);
-    if (status == ORW_OK) status = orw_dictionary_set(own->from->about, "data.frechet", "%.6g", squared);
-    orw_gaussian_destroy(&train);
-    orw_tape_destroy(&tape);
-    return status;
+    ORW_CALL(orw_features_of_spread(offer->judge, tape, offer->test, most, &own->test));
+    ORW_CALL(orw_features_of_spread(offer->judge, tape, own->from->train, count, &train));
+    ORW_CALL(orw_frechet_squared(train, own->test, &squared));
+    return orw_dictionary_set(own->from->about, "data.frechet", "%.6g", squared);
 }
 
 static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
@@ -71,17 +67,16 @@ static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
 
 static orw_status mean_bytes(const sizes *own, int count, size_t D, const float *x, double *mean) {
     const orw_dataset *shape = own->from->train;
-    uint8_t *pixels = malloc(D);
-    orw_status status = pixels ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for an image of %zu bytes", D);
+    ORW_LOCAL(orw_free) uint8_t *pixels = malloc(D);
+    if (!pixels) return orw_error(ORW_ERR_SYSTEM, "no memory for an image of %zu bytes", D);
     *mean = 0;
-    for (int i = 0; i < count && status == ORW_OK; i++) {
+    for (int i = 0; i < count; i++) {
         size_t bytes = 0;
         for (size_t k = 0; k < D; k++) pixels[k] = orw_pixel(x[(size_t)i * D + k]);
-        status = orw_jpeg_bytes(shape->height, shape->width, shape->channels, own->quality, pixels, &bytes);
+        ORW_CALL(orw_jpeg_bytes(shape->height, shape->width, shape->channels, own->quality, pixels, &bytes));
         *mean += (double)bytes / count;
     }
-    free(pixels);
-    return status;
+    return ORW_OK;
 }
 
 static orw_status named_share(const orw_metric_offer *offer, orw_tape *tape, int count, size_t D, const float *x,
@@ -89,20 +84,19 @@ static orw_status named_share(const orw_metric_offer *offer, orw_tape *tape, int
     const orw_model *model = offer->judge;
     const double sure = orw_config_real(offer->config, "quality.named");
     int classes = orw_network_outputs(model->network), named = 0;
-    float *p = malloc(CHUNK * (size_t)classes * sizeof *p);
-    orw_status status = p ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d probabilities", classes);
-    for (int i = 0; i < count && status == ORW_OK; i += CHUNK) {
+    ORW_LOCAL(orw_free) float *p = malloc(CHUNK * (size_t)classes * sizeof *p);
+    if (!p) return orw_error(ORW_ERR_SYSTEM, "no memory for %d probabilities", classes);
+    for (int i = 0; i < count; i += CHUNK) {
         int some = count - i < CHUNK ? count - i : CHUNK;
-        status = orw_classify(model->network, model->values, tape, some, x + (size_t)i * D, p);
-        for (int k = 0; k < some && status == ORW_OK; k++) {
+        ORW_CALL(orw_classify(model->network, model->values, tape, some, x + (size_t)i * D, p));
+        for (int k = 0; k < some; k++) {
             float most = 0;
             for (int c = 0; c < classes; c++) most = fmaxf(most, p[k * classes + c]);
             named += most >= sure;
         }
     }
-    free(p);
     *share = (double)named / count;
-    return status;
+    return ORW_OK;
 }
 
 static void tell_of_base(const orw_config *config, double mean, double real) {
@@ -139,17 +133,8 @@ static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape
     return ORW_OK;
 }
 
-static void close(orw_metric *self) {
-    if (self->state) orw_gaussian_destroy(&((sizes *)self->state)->test);
-    free(self->state);
-}
-
 const orw_metric orw_metric_file_sizes = {
     .name = "file_sizes",
     .help = "bytes as JPEG files, and what small files cost: blanks, distances, things named surely",
-    .columns = columns,
-    .needs_judge = true,
-    .needs_images = true,
-    .open = open,
-    .measure = measure,
-    .close = close};
+    JUDGED,
+    .close = orw_judged_close};

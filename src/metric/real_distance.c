@@ -1,5 +1,7 @@
 /* real_distance.c - how far samples are from real images, in the features of the experiment's judge. */
-#include "orw/metrics.h"
+#include <stdlib.h>
+
+#include "judged.h"
 
 const orw_option orw_real_distance_options[] = {{"real_distance.images", ORW_INT, "images", "2000", 2, 1e6, NULL,
                                                  "metric real_distance: test images at most, evenly spread",
@@ -13,33 +15,21 @@ static const orw_column columns[] = {
 /* The Gaussian of test images' features. */
 static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
     const int most = orw_config_int(offer->config, "real_distance.images");
-    orw_tape *tape = NULL;
-    orw_gaussian *images = NULL;
+    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
+    orw_gaussian **images = self->state = calloc(1, sizeof *images);
+    if (!images) return orw_error(ORW_ERR_SYSTEM, "no memory for the metric real_distance");
     ORW_CALL(orw_tape_create(&tape));
-    orw_status status = orw_features_of_spread(offer->judge, tape, offer->test, most, &images);
-    self->state = images;
-    orw_tape_destroy(&tape);
-    return status;
+    return orw_features_of_spread(offer->judge, tape, offer->test, most, images);
 }
 
 /* Every rank does the same work. */
 static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
                           const float *all, double *row) {
-    const orw_gaussian *const images = self->state;
     (void)comm;
-    return orw_frechet_to_images(self->offer.judge, tape, orw_batch_present(batch), batch->D, all, 1, &images, row);
-}
-
-static void close(orw_metric *self) {
-    orw_gaussian *images = self->state;
-    orw_gaussian_destroy(&images);
+    return orw_frechet_to_images(self->offer.judge, tape, orw_batch_present(batch), batch->D, all, 1, self->state, row);
 }
 
 const orw_metric orw_metric_real_distance = {.name = "real_distance",
                                              .help = "Frechet distance to real images in the judge's features",
-                                             .columns = columns,
-                                             .needs_judge = true,
-                                             .needs_images = true,
-                                             .open = open,
-                                             .measure = measure,
-                                             .close = close};
+                                             JUDGED,
+                                             .close = orw_judged_close};
