@@ -58,11 +58,9 @@ static orw_status load(const experiment *self, const char *key, orw_model *model
     return orw_model_load(path, &model->network, &model->values, model->digest);
 }
 
-static orw_status named(const experiment *self, const char *key, orw_status status) {
-    char reason[1024];
-    if (status == ORW_OK) return status;
-    snprintf(reason, sizeof reason, "%s", orw_error_text());
-    return orw_error(status, "%s: %s: %s", key, orw_config_text(self->program->config, key), reason);
+/* `status`; a failure is said to be that of sd3.prompts. */
+static orw_status of_prompts(const experiment *self, orw_status status) {
+    return orw_blame(ORW_FORMAT("sd3.prompts: %s", orw_config_text(self->program->config, "sd3.prompts")), status);
 }
 
 static orw_status read_prompts(experiment *self) {
@@ -93,7 +91,7 @@ static orw_status open_prompts(experiment *self) {
     if (self->words.count)
         ORW_CALL(
             orw_prompts_prepare(comm, &self->encoders, &self->words, &table->network, &table->values, table->digest));
-    ORW_CALL(named(self, "sd3.prompts", orw_prompts_of(self->table.network, self->table.values, &self->prompts)));
+    ORW_CALL(of_prompts(self, orw_prompts_of(self->table.network, self->table.values, &self->prompts)));
     self->rows = malloc((size_t)self->prompts.count * sizeof *self->rows);
     if (!self->rows) return orw_error(ORW_ERR_SYSTEM, "no memory for %d prompts", self->prompts.count);
     for (int i = 0; i < self->prompts.count; i++) self->rows[i] = i;
@@ -155,7 +153,7 @@ static orw_status open_models(experiment *self) {
     orw_type_find(orw_config_text(config, "sd3.storage"), &how.type);
     ORW_CALL(orw_model_load_adapted(self->program->comm, path, &how, &made->network, &made->values, made->digest));
     orw_network_round(made->network, orw_model_precision(config));
-    ORW_CALL(named(self, "sd3.prompts", orw_network_give_prompts(made->network, &self->prompts)));
+    ORW_CALL(of_prompts(self, orw_network_give_prompts(made->network, &self->prompts)));
     return open_decoder(self);
 }
 

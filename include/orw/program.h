@@ -2,6 +2,7 @@
 #ifndef ORW_PROGRAM_H
 #define ORW_PROGRAM_H
 
+#include "orw/local.h"
 #include "orw/loop.h"
 
 #ifdef __cplusplus
@@ -110,6 +111,12 @@ typedef struct orw_run_frame {
  * for, is anything in its way there? Before any work, and again once its parents are known (else ""). Collective. */
 orw_status orw_run_foresee(orw_program *program, const orw_variant *variant, const char *sub, const char *stages,
                            const char *parents, int prompts);
+/* One run, in runs/NAME, which depends on `stages`; while the program looks ahead, orw_run_foresee. Collective. */
+orw_status orw_run_one(const orw_run_frame *frame, const orw_variant *variant, const char *stages);
+/* The frame's reference, which is the variant's policy, evaluated as `config` says: in `sub`, and in base_row, which
+ * has to be NULL before. Read back where it is complete. Collective. */
+orw_status orw_run_look(orw_run_frame *frame, const orw_variant *variant, const char *sub, const char *stages,
+                        const orw_config *config);
 /* The evaluation of the reference, in runs/base and in base_row, where every run then starts. Collective. */
 orw_status orw_run_base(orw_run_frame *frame);
 /* Every run of the sweep, in runs/NAME; `frame`: an orw_run_frame. While the program looks ahead (see above) its

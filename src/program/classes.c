@@ -45,44 +45,27 @@ static orw_status find_classes(const orw_config *config, orw_dataset *train, orw
                      own->classes, train->captions ? "different captions" : "classes", taken, own->classes);
 }
 
-/* Models name their classes, so that none is taken for another's (base.init). */
-static orw_status tell_classes(const orw_classes *own, orw_dictionary *about) {
-    return own->texts ? orw_classes_tell(own->classes, own->texts, about) : ORW_OK;
-}
-
 static orw_status load_images(orw_experiment *self) {
     orw_classes *own = self->own;
     ORW_CALL(orw_images_load(self->program->config, self->program->about, &self->images));
     snprintf(own->name, sizeof own->name, "%s", self->images.train->name);
-    ORW_CALL(find_classes(self->program->config, self->images.train, own));
-    return tell_classes(own, self->program->about);
+    return find_classes(self->program->config, self->images.train, own);
 }
 
-/* What a model's file calls its classes. It may take more than it was shown; then data.shown is there, but in older
- * files, where a name may have a "|" in it. */
-static orw_status take_names(const orw_dictionary *about, orw_classes *own) {
+/* The classes that the base model has learnt, and what its file calls them. It may take more than it was shown; then
+ * data.shown is there, but in older files, where a name may have a "|" in it. */
+static orw_status learn_classes(const orw_dictionary *about, orw_classes *own) {
     const char **names;
     int count;
     ORW_CALL(orw_classes_names(about, &names, &count));
     if (count == 0 || count > own->taken || (count < own->taken && !orw_dictionary_get(about, "data.shown"))) {
         free(names);
-        return ORW_OK;
+    } else {
+        own->classes = count;
+        own->texts = names;
     }
-    own->classes = count;
-    own->texts = names;
+    own->shown = orw_classes_learnt(about, own->classes, own->every);
     return ORW_OK;
-}
-
-/* The classes that the base model has learnt, and what they are called. */
-static orw_status learn_classes(orw_experiment *self) {
-    orw_classes *own = self->own;
-    orw_dictionary *about = NULL;
-    orw_status status = orw_dictionary_create(&about);
-    if (status == ORW_OK) status = orw_given_about(self->program->config, "base.init", about);
-    if (status == ORW_OK) status = take_names(about, own);
-    if (status == ORW_OK) own->shown = orw_classes_learnt(about, own->classes, own->every);
-    orw_dictionary_destroy(&about);
-    return status == ORW_OK ? tell_classes(own, self->program->about) : status;
 }
 
 /* The base model alone says what a sample is. */
@@ -112,7 +95,7 @@ static int classes_shown(const orw_dataset *train, int classes, int *every) {
 
 /* So that nobody else asks for the others: orw sample, or a run that has the model and no images. "0-53,55". */
 static orw_status tell_shown(const orw_classes *own, orw_dictionary *about) {
-    char *list = NULL;
+    ORW_LOCAL(orw_free) char *list = NULL;
     size_t size = 0;
     if (own->shown == own->taken) return ORW_OK;
     FILE *out = open_memstream(&list, &size);
@@ -121,19 +104,17 @@ static orw_status tell_shown(const orw_classes *own, orw_dictionary *about) {
         fprintf(out, "%s%d", k ? "," : "", own->every[k]);
         if (last > k) fprintf(out, "-%d", own->every[last]);
     }
-    orw_status status = out && fclose(out) == 0 ? orw_dictionary_set(about, "data.shown", "%s", list)
-                                                : orw_error(ORW_ERR_SYSTEM, "no memory for %d classes", own->shown);
-    free(list);
-    return status;
+    if (!out || fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "no memory for %d classes", own->shown);
+    return orw_dictionary_set(about, "data.shown", "%s", list);
 }
 
 /* Commands and plugins are told what the classes are called. Where the base model's file alone says so, its weights,
  * which runs depend on, do not. */
 static orw_status depend_on_classes(orw_experiment *self) {
-    const char *reward = orw_config_text(self->program->config, "reward");
-    const char *watched = orw_config_text(self->program->config, "evaluate.rewards");
-    const bool told = strstr(reward, "command:") || strstr(reward, "plugin:") || strstr(watched, "command:") ||
-                      strstr(watched, "plugin:");
+    const orw_config *config = self->program->config;
+    const char *all =
+        ORW_FORMAT("%s %s", orw_config_text(config, "reward"), orw_config_text(config, "evaluate.rewards"));
+    const bool told = strstr(all, "command:") || strstr(all, "plugin:");
     const char *names = orw_dictionary_get(self->program->about, "data.classes");
     const char *shown = orw_dictionary_get(self->program->about, "data.shown");
     char digest[2][ORW_SHA256_TEXT] = {"", ""};
@@ -144,32 +125,33 @@ static orw_status depend_on_classes(orw_experiment *self) {
     return ORW_OK;
 }
 
-/* A base model that saw no sample without its class cannot be guided, nor can what becomes of it. */
-static orw_status tell_conditioned(orw_experiment *self) {
-    const orw_config *config = self->program->config;
-    orw_dictionary *about = NULL;
-    bool always = orw_config_real(config, "pretrain.condition_dropout") == 0;
-    orw_status status = orw_dictionary_create(&about);
-    if (status == ORW_OK && orw_model_is_given(config, "base.init")) {
-        status = orw_given_about(config, "base.init", about);
-        always = orw_always_conditioned(about);
-    }
-    orw_dictionary_destroy(&about);
-    return status == ORW_OK && always ? orw_dictionary_set(self->program->about, "data.conditioned", "always") : status;
+/* Models name their classes, so that none is taken for another's (base.init). One that saw no sample without its class
+ * cannot be guided, nor can what becomes of it. `given`: the provenance of base.init, if there is one. */
+static orw_status tell_classes(const orw_program *program, const orw_classes *own, const orw_dictionary *given) {
+    const bool always =
+        given ? orw_always_conditioned(given) : orw_config_real(program->config, "pretrain.condition_dropout") == 0;
+    if (own->texts) ORW_CALL(orw_classes_tell(own->classes, own->texts, program->about));
+    ORW_CALL(tell_shown(own, program->about));
+    return own->taken && always ? orw_dictionary_set(program->about, "data.conditioned", "always") : ORW_OK;
 }
 
 static orw_status load(orw_experiment *self) {
-    const bool none = strcmp(orw_config_text(self->program->config, "data.set"), "none") == 0;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
+    const orw_config *config = self->program->config;
+    const bool none = strcmp(orw_config_text(config, "data.set"), "none") == 0;
     orw_classes *own = self->own;
     ORW_CALL(none ? look_at_base(self) : load_images(self));
     own->every = malloc(((size_t)own->classes + 1) * sizeof *own->every);
     if (!own->every) return orw_error(ORW_ERR_SYSTEM, "no memory for %d classes", own->classes);
+    if ((none || own->taken) && orw_model_is_given(config, "base.init")) {
+        ORW_CALL(orw_dictionary_create(&given));
+        ORW_CALL(orw_given_about(config, "base.init", given));
+    }
     if (none)
-        ORW_CALL(learn_classes(self));
+        ORW_CALL(learn_classes(given, own));
     else
         own->shown = classes_shown(self->images.train, own->classes, own->every);
-    ORW_CALL(tell_shown(own, self->program->about));
-    if (own->taken) ORW_CALL(tell_conditioned(self));
+    ORW_CALL(tell_classes(self->program, own, given));
     if (none) ORW_CALL(depend_on_classes(self));
     self->runs.setup.conditions.count = own->shown; /* for the look ahead; the base model has the last word */
     return ORW_OK;

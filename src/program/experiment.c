@@ -7,23 +7,22 @@
 /* ---------------------------------------------------------------- models ---------------------------------------- */
 
 static orw_status make_base(orw_experiment *self) {
-    orw_place place;
+    ORW_LOCAL(orw_place_clear) orw_place place = {0};
     ORW_CALL(orw_program_place(self->program, "base", ORW_STAGE_BASE, self->images.parents, &place));
-    orw_status status =
-        self->pretrain ? self->pretrain(self, &place) : orw_pretrain(&place, self->images.train, &self->base);
-    orw_place_clear(&place);
-    return status;
+    return self->pretrain ? self->pretrain(self, &place) : orw_pretrain(&place, self->images.train, &self->base);
 }
 
 static orw_status make_model(orw_experiment *self, const char *section, orw_model *model) {
-    const orw_images *images = &self->images;
-    orw_place place;
-    ORW_CALL(orw_program_place(self->program, section, section, images->parents, &place));
-    orw_status status = model == &self->reward_model && self->train_reward_model
-                            ? self->train_reward_model(self, &place)
-                            : orw_train_classifier(&place, section, images->train, images->test, model);
-    orw_place_clear(&place);
-    return status;
+    ORW_LOCAL(orw_place_clear) orw_place place = {0};
+    ORW_CALL(orw_program_place(self->program, section, section, self->images.parents, &place));
+    if (model == &self->reward_model && self->train_reward_model) return self->train_reward_model(self, &place);
+    return orw_train_classifier(&place, section, self->images.train, self->images.test, model);
+}
+
+static void clear_models(orw_experiment *self) {
+    orw_model_clear(&self->judge);
+    orw_model_clear(&self->reward_model);
+    orw_model_clear(&self->base);
 }
 
 /* Only a reward that asks for it has the model trained. */
@@ -48,9 +47,7 @@ static orw_status check_models(void *context) {
     for (const char *const *role = host->models; role && *role && status == ORW_OK; role++)
         if (orw_rewards_need(host, *role)) status = give_model(self, *role, &unused);
     if (status == ORW_OK && self->judge_section) status = make_model(self, self->judge_section, &self->judge);
-    orw_model_clear(&self->judge);
-    orw_model_clear(&self->reward_model);
-    orw_model_clear(&self->base);
+    clear_models(self);
     return status;
 }
 
@@ -130,25 +127,20 @@ static orw_status run_base(orw_experiment *self) {
 }
 
 orw_status orw_experiment_keep_base(orw_experiment *self) {
-    char path[ORW_PATH + 32];
-    orw_samples samples;
-    snprintf(path, sizeof path, "%s/runs/base/samples/final.h5", self->program->output);
+    ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
+    const char *path = ORW_FORMAT("%s/runs/base/samples/final.h5", self->program->output);
     ORW_CALL(orw_samples_read(path, &samples));
-    const size_t D = (size_t)samples.height * (size_t)samples.width * (size_t)samples.channels,
-                 numbers = (size_t)samples.count * D;
-    const orw_reward_host *own = &self->host;
-    orw_status status = ORW_OK;
-    if (D != (size_t)own->height * (size_t)own->width * (size_t)own->channels)
-        status = orw_error(ORW_ERR_INPUT, "%s: samples of another shape than the base model's", path);
-    else if (!(self->base_samples = malloc(numbers * sizeof *self->base_samples)))
-        status = orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", samples.count);
-    for (int i = 0; i < samples.count && status == ORW_OK; i++) {
+    const size_t D = (size_t)samples.height * (size_t)samples.width * (size_t)samples.channels;
+    if (D != (size_t)self->host.height * (size_t)self->host.width * (size_t)self->host.channels)
+        return orw_error(ORW_ERR_INPUT, "%s: samples of another shape than the base model's", path);
+    self->base_samples = malloc((size_t)samples.count * D * sizeof *self->base_samples);
+    if (!self->base_samples) return orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", samples.count);
+    for (int i = 0; i < samples.count; i++) {
         if (samples.reward && !isfinite(samples.reward[i])) continue; /* left out, and stored as a grey image */
         float *x = self->base_samples + (size_t)self->base_count++ * D;
         for (size_t k = 0; k < D; k++) x[k] = orw_from_pixel(samples.pixels[(size_t)i * D + k]);
     }
-    orw_samples_free(&samples);
-    return status;
+    return ORW_OK;
 }
 
 /* ---------------------------------------------------------------- step by step ---------------------------------- */
@@ -158,9 +150,7 @@ static void clear(orw_experiment *self) {
     free(self->runs.base_row);
     orw_metrics_destroy(&self->metrics);
     orw_rewards_clear(&self->rewards);
-    orw_model_clear(&self->judge);
-    orw_model_clear(&self->reward_model);
-    orw_model_clear(&self->base);
+    clear_models(self);
     orw_images_clear(&self->images);
 }
 

@@ -11,9 +11,9 @@ static inline bool begins_with(const char *text, const char *start) {
     return strncmp(text, start, strlen(start)) == 0;
 }
 
-/* `status`; where it is bad input, the message now begins with where that came from. */
-static inline orw_status blame(const char *origin, orw_status status) {
-    return status == ORW_ERR_INPUT ? orw_error(status, "%s: %s", origin, orw_error_text()) : status;
+static inline bool ends_with(const char *text, const char *end) {
+    size_t length = strlen(text), tail = strlen(end);
+    return length >= tail && strcmp(text + length - tail, end) == 0;
 }
 
 /* ---- groups.c */

@@ -1,5 +1,4 @@
 /* groups.c - which runs exist. A section [run.NAME] is a group: its runs are the product of its lists. */
-#include <stdarg.h>
 #include <stdlib.h>
 
 #include "frame.h"
@@ -145,13 +144,6 @@ static orw_status read_group(orw_config *groups, const orw_config_line *head, gr
 
 /* ---------------------------------------------------------------- its runs -------------------------------------- */
 
-__attribute__((format(printf, 3, 4))) static void append(char *text, size_t capacity, const char *format, ...) {
-    va_list arguments;
-    va_start(arguments, format);
-    vsnprintf(text + strlen(text), capacity - strlen(text), format, arguments);
-    va_end(arguments);
-}
-
 /* The value at hand goes into the label of the run's folder, "-tau3", and into its name in the group unless the file
  * gives it to the whole group. */
 static orw_status name_value(const list *of, const char *method, char label[256], orw_member *run) {
@@ -161,14 +153,14 @@ static orw_status name_value(const list *of, const char *method, char label[256]
                          "%s: found '%s=%s' for runs of %s, expected runs of %s alone, in a group of their own",
                          of->line.origin, of->key, of->value, method, owner);
     if (strcmp(of->key, "run.adapters") != 0)
-        append(label, 256, "-%s%s", dot ? dot + 1 : "", of->value);
+        orw_append(label, 256, "-%s%s", dot ? dot + 1 : "", of->value);
     else if (strcmp(of->value, "true") == 0)
-        append(label, 256, "-lora");
+        orw_append(label, 256, "-lora");
     if (strlen(label) > LONGEST_LABEL)
         return orw_error(ORW_ERR_INPUT, "%s: the group's keys make the name '%s%s', expected at most %d characters",
                          of->line.origin, method, label, LONGEST_LABEL);
-    if (*part && (of->count > 1 || !of->line.in_file)) append(run->name, sizeof run->name, "%s-", part + 1);
-    append(run->keys, sizeof run->keys, " %s=%s", of->line.name, of->value);
+    if (*part && (of->count > 1 || !of->line.in_file)) orw_append(run->name, sizeof run->name, "%s-", part + 1);
+    orw_append(run->keys, sizeof run->keys, " %s=%s", of->line.name, of->value);
     return ORW_OK;
 }
 
@@ -180,20 +172,20 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     run->translated = !of->head->in_file && strcmp(run->origin, "--set") != 0;
     for (int i = of->count - 1; i >= 0; number /= of->lists[i--].count)
         ORW_CALL(take_item(&of->lists[i], number % of->lists[i].count));
-    if (of->lists[0].count > 1) append(run->name, sizeof run->name, "%s-", method);
-    append(run->keys, sizeof run->keys, "%s", method);
+    if (of->lists[0].count > 1) orw_append(run->name, sizeof run->name, "%s-", method);
+    orw_append(run->keys, sizeof run->keys, "%s", method);
     for (int i = 1; i < of->count - 2; i++) {
         ORW_CALL(name_value(&of->lists[i], method, label, run));
-        append(texts[i], sizeof *texts, "%s=%s", of->lists[i].key, of->lists[i].value);
+        orw_append(texts[i], sizeof *texts, "%s=%s", of->lists[i].key, of->lists[i].value);
         overrides[i] = texts[i];
         /* Adapters learn at a rate of their own; one that the group gives comes later, and wins. */
         if (strcmp(texts[i], "run.adapters=true") == 0 && orw_config_has(config, "lora.rate"))
-            append(texts[0], sizeof *texts, "finetune.rate=%s", orw_config_raw(config, "lora.rate"));
+            orw_append(texts[0], sizeof *texts, "finetune.rate=%s", orw_config_raw(config, "lora.rate"));
     }
     orw_variant *made = &run->variant;
     ORW_CALL(
         orw_variant_make(config, label, method, atof(alpha->value), atoi(seed->value), overrides + !*texts[0], made));
-    append(run->name, sizeof run->name, "%s", made->name + strlen(made->setting) + 1);
+    orw_append(run->name, sizeof run->name, "%s", made->name + strlen(made->setting) + 1);
     return orw_dictionary_set(made->override, "run.group", "%s", run->group);
 }
 

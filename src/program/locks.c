@@ -11,7 +11,7 @@
 
 bool orw_program_is_run(const orw_program *program, const orw_place *place) {
     const char *sub = place->directory + strlen(program->output);
-    return strncmp(sub, "/runs/", 6) == 0 || strncmp(sub, "/others/", 8) == 0 || strcmp(sub, "/results") == 0;
+    return begins_with(sub, "/runs/") || begins_with(sub, "/others/") || strcmp(sub, "/results") == 0;
 }
 
 /* Locks the file `path` for `directory`, waiting for `patience` seconds at most. */
@@ -35,20 +35,17 @@ static orw_status take_lock(const char *directory, const char *path, int how, do
 
 /* For nftw: stops at the first file that an earlier call has finished or saved. */
 static int is_result(const char *path, const struct stat *status, int type, struct FTW *walk) {
-    static const char *const names[] = {ORW_CHECKPOINT, ORW_CHECKPOINT_PREVIOUS, "model.h5", "policy.h5"};
     (void)status;
-    for (int i = 0; i < 4; i++)
-        if (type == FTW_F && strcmp(path + walk->base, names[i]) == 0) return 1;
-    return 0;
+    return type == FTW_F &&
+           orw_is_choice(ORW_CHECKPOINT "|" ORW_CHECKPOINT_PREVIOUS "|model.h5|policy.h5", path + walk->base);
 }
 
 orw_status orw_program_take_output(orw_program *program) {
     enum { DIRECTORIES_OPEN = 16, PATIENCE = 2 }; /* ranks of a job that was just killed may have a second to live */
-    char path[ORW_PATH + 16];
     if (program->must_resume && nftw(program->output, is_result, DIRECTORIES_OPEN, FTW_PHYS) != 1)
         return orw_error(ORW_ERR_INPUT, "--resume: nothing in %s to go on with; expected an earlier run's directory",
                          program->output);
-    snprintf(path, sizeof path, "%s/.lock", program->output);
+    const char *path = ORW_FORMAT("%s/.lock", program->output);
     return take_lock(program->output, path, program->shared ? LOCK_SH : LOCK_EX, PATIENCE, &program->lock);
 }
 
@@ -60,9 +57,8 @@ struct orw_claim {
 
 /* The lock stands beside the directory, which may be moved aside while it is held. */
 static orw_status claim(orw_program *program, const char *directory) {
-    char path[2 * ORW_PATH];
     const char *name = strrchr(directory, '/') + 1;
-    snprintf(path, sizeof path, "%.*s.%s.lock", (int)(name - directory), directory, name);
+    const char *path = ORW_FORMAT("%.*s.%s.lock", (int)(name - directory), directory, name);
     for (const orw_claim *known = program->claims; known; known = known->next)
         if (strcmp(known->directory, directory) == 0) return ORW_OK;
     orw_claim *made = malloc(sizeof *made + strlen(directory) + 1);
@@ -74,17 +70,14 @@ static orw_status claim(orw_program *program, const char *directory) {
     return take_lock(directory, path, LOCK_EX, 0, &made->lock);
 }
 
-/* A new model in place of `place` has other bits, which the interrupted run could not go on with. */
-static orw_status refuse_move(const orw_program *program, const orw_place *place) {
-    return orw_error(
-        ORW_ERR_INPUT,
-        "%s was made with other settings, and %s, which may have been made from it, is interrupted or to "
-        "be extended; finish that run with its own settings, move it out of the results, or take another --out",
-        place->directory, program->interrupted);
-}
-
+/* A new model in place of one that `moves` has other bits, which an interrupted run could not go on with. */
 static orw_status claim_alone(orw_program *program, const orw_place *place, bool moves) {
-    if (moves && program->interrupted && !orw_program_is_run(program, place)) return refuse_move(program, place);
+    if (moves && program->interrupted && !orw_program_is_run(program, place))
+        return orw_error(
+            ORW_ERR_INPUT,
+            "%s was made with other settings, and %s, which may have been made from it, is interrupted or to "
+            "be extended; finish that run with its own settings, move it out of the results, or take another --out",
+            place->directory, program->interrupted);
     return program->shared ? claim(program, place->directory) : ORW_OK;
 }
 

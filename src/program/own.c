@@ -26,12 +26,6 @@ static bool is_ours(const orw_config *config) {
     return true;
 }
 
-static bool is_among(const char *name, const char *list) {
-    char word[80];
-    snprintf(word, sizeof word, "|%.64s|", name);
-    return strstr(list, word);
-}
-
 static orw_status pass_over(const void *context, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken) {
     (void)context, (void)config, (void)origin, (void)key, (void)value;
@@ -40,7 +34,7 @@ static orw_status pass_over(const void *context, orw_config *config, const char 
 }
 
 orw_status orw_program_of(const char *path, char driver[64]) {
-    orw_config *config = NULL;
+    ORW_LOCAL(orw_config_destroy) orw_config *config = NULL;
     char whole[ORW_PATH];
     FILE *plain = orw_open_plain(path); /* the driver reads it again, which a pipe does not allow */
     if (!plain) return ORW_ERR_INPUT;
@@ -51,9 +45,8 @@ orw_status orw_program_of(const char *path, char driver[64]) {
     snprintf(driver, 64, "%s", orw_config_text(config, "experiment.driver"));
     if (!orw_config_is_given(config, "experiment.driver") && realpath(path, whole)) {
         *strrchr(whole, '/') = '\0';
-        if (is_among(basename(whole), "|" DRIVERS "|")) snprintf(driver, 64, "%s", basename(whole));
+        if (orw_is_choice(DRIVERS, basename(whole))) snprintf(driver, 64, "%s", basename(whole));
     }
-    orw_config_destroy(&config);
     return status;
 }
 
@@ -64,8 +57,9 @@ static orw_status check_claims(const char *claims) {
         double bound;
         int end = 0;
         const int words = sscanf(claim, " %*[a-z0-9_] %7s %n%lf %c", verb, &end, &bound, &more);
-        if (words == 1 && !claim[end] && is_among(verb, "|rises|falls|")) continue;
-        if (words == 2 && isfinite(bound) && !strpbrk(claim + end, "xX") && is_among(verb, "|above|below|")) continue;
+        if (words == 1 && !claim[end] && orw_is_choice("rises|falls", verb)) continue;
+        if (words == 2 && isfinite(bound) && !strpbrk(claim + end, "xX") && orw_is_choice("above|below", verb))
+            continue;
         return orw_error(ORW_ERR_INPUT,
                          "experiment.claims: found '%s', expected a column of the table evaluation and "
                          "rises, falls, above NUMBER or below NUMBER",
@@ -84,11 +78,11 @@ orw_status orw_own_settle(orw_program *program) {
     const char *name = orw_own_name(program);
     if (!is_ours(config)) return ORW_OK;
     const bool word = strchr(LETTERS, *name) && !name[strspn(name, LETTERS "0123456789_-")] && strlen(name) <= 64;
-    if (strcmp(name, program->name) != 0 && (!word || is_among(name, "|" DRIVERS "|figures|jobs|data|stamp|")))
+    if (strcmp(name, program->name) != 0 && (!word || orw_is_choice(DRIVERS "|figures|jobs|data|stamp", name)))
         return orw_error(ORW_ERR_INPUT, "experiment.name: found '%s', expected %s", name,
                          word ? "another name: the suite uses this one"
                               : "a lower-case letter and up to 63 more, or digits, _ and -");
-    if (is_among(program->name, "|" DRIVERS "|")) {
+    if (orw_is_choice(DRIVERS, program->name)) {
         if (orw_config_is_set(config, "experiment.driver") &&
             strcmp(orw_config_text(config, "experiment.driver"), program->name) != 0)
             return orw_error(ORW_ERR_INPUT,
@@ -102,26 +96,23 @@ orw_status orw_own_settle(orw_program *program) {
 
 /* Tasks of a job array leave what is there; nobody touches a file that has the text already. */
 static orw_status write_text(const orw_program *program, const char *name, const char *text) {
-    char path[ORW_PATH + 32], *old = NULL;
-    snprintf(path, sizeof path, "%s/%s", program->output, name);
+    ORW_LOCAL(orw_free) char *old = NULL;
+    const char *path = ORW_FORMAT("%s/%s", program->output, name);
     const bool stays = orw_text_read(path, 4 << 20, &old) == ORW_OK &&
                        ((program->shared && !program->stage) || strcmp(old, text) == 0);
-    free(old);
     return stays ? ORW_OK : orw_replace_file(path, text, strlen(text));
 }
 
 orw_status orw_own_write(const orw_program *program, const char *config_path) {
-    char path[2 * ORW_PATH], about[4200], *page = NULL;
+    ORW_LOCAL(orw_free) char *page = NULL;
     if (!is_ours(program->config)) return ORW_OK;
     const char *claims = orw_config_text(program->config, "experiment.claims");
     if (strcmp(orw_own_name(program), program->name) == 0) {
         if (*claims) orw_warn("experiment.claims does nothing: the experiment has no experiment.name of its own");
         return ORW_OK;
     }
-    snprintf(about, sizeof about, "driver\t%s\nclaims\t%s\n", program->name, claims);
-    snprintf(path, sizeof path, "%.*sREADME.md", (int)(basename(config_path) - config_path), config_path);
+    const char *path = ORW_FORMAT("%.*sREADME.md", (int)(basename(config_path) - config_path), config_path);
     if (orw_file_exists(path)) ORW_CALL(orw_text_read(path, 1 << 20, &page));
-    const orw_status status = page ? write_text(program, "page.md", page) : ORW_OK;
-    free(page);
-    return status == ORW_OK ? write_text(program, "experiment.tsv", about) : status;
+    if (page) ORW_CALL(write_text(program, "page.md", page));
+    return write_text(program, "experiment.tsv", ORW_FORMAT("driver\t%s\nclaims\t%s\n", program->name, claims));
 }

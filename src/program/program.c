@@ -1,50 +1,69 @@
 /* program.c - the frame of an experiment's driver. */
+#include <stddef.h>
 #include <stdlib.h>
 
 #include "frame.h"
 #include "orw/version.h"
 
+/* What the command line says; much of it stands in the program. */
 typedef struct arguments {
-    const char *config_path, *output, *run;
-    const char **sets; /* values of --set, NULL behind the last */
+    orw_program program;
+    const char *config_path, *output, *run, *set;
+    const char **sets; /* all values of --set, NULL behind the last */
     bool help, markdown, print_config, runs, list, identities, quiet, verbose;
 } arguments;
 
-/* Is argv[*i] this option, NAME VALUE or NAME=VALUE? Then *i moves to its last word; value NULL: it is missing. */
-static bool takes(int argc, char **argv, int *i, const char *name, const char **value) {
-    const size_t length = strlen(name);
-    const char *word = argv[*i];
-    if (strncmp(word, name, length) != 0 || (word[length] && word[length] != '=')) return false;
-    *value = word[length] ? word + length + 1 : *i + 1 < argc ? argv[++*i] : NULL;
-    return true;
-}
+#define AT(member) offsetof(arguments, member)
+static const struct flag {
+    const char *name, *letter, *value; /* letter: its short form; value: what follows it. "": none */
+    size_t at;                         /* of the text that takes the value, or of a bool */
+    const char *help;
+} flags[] = {
+    {"--set", "", " KEY=VALUE", AT(set),
+     "override a key; may be repeated (--set=KEY=VALUE and --out=DIR mean the same)"},
+    {"--out", "", " DIR", AT(output), "results go to DIR/NAME, by the experiment's name (default: results)"},
+    {"--run", "", " WHICH", AT(run), "only this group, GROUP, or run, GROUP/NAME; several with commas between"},
+    {"--list", "", "", AT(list), "print a table of the runs and their state in DIR, and stop"},
+    {"--stage", "", " STAGE", AT(program.stage),
+     "base | rewards | finetune | all: go no further than that (default: all)"},
+    {"--resume", "", "", AT(program.must_resume),
+     "refuse to start unless there is an earlier run in DIR to go on with"},
+    {"--allow-change", "", "", AT(program.allow_change),
+     "what was interrupted may go on with other settings; the files' provenance says which"},
+    {"--extend", "", "", AT(program.extend),
+     "complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep has\n"
+     "                    left; the shorter ones stay beside them"},
+    {"--strict", "", "", AT(program.strict), "refuse to keep, or to go on with, what was made by other code"},
+    {"--shared", "", "", AT(program.shared),
+     "others that say so too may work in DIR at the same time, each on runs of its own"},
+    {"--complete", "", "", AT(program.only_looks),
+     "do nothing; exit status 3 where something of what is asked for is not complete in DIR"},
+    {"--runs", "", "", AT(runs), "print the options that select each run, a line each, and stop"},
+    {"--identities", "", "", AT(identities),
+     "print the keys that each kind of result depends on, and those that none does, and stop"},
+    {"--quiet", "-q", "", AT(quiet), "warnings and errors alone"},
+    {"--verbose", "-v", "", AT(verbose),
+     "a line of progress every five seconds, where it is no terminal that shows it"},
+    {"--print-config", "", "", AT(print_config), "print the whole configuration and stop"},
+    {"--markdown", "", "", AT(markdown), "print the table of keys and stop"},
+    {"--help", "-h", "", AT(help), "this text"},
+    {.name = NULL}};
 
-static orw_status take_word(orw_program *program, const char *word, arguments *found) {
-    const struct {
-        const char *name;
-        bool *on;
-    } switches[] = {{"--help", &found->help},
-                    {"-h", &found->help},
-                    {"--quiet", &found->quiet},
-                    {"-q", &found->quiet},
-                    {"--verbose", &found->verbose},
-                    {"-v", &found->verbose},
-                    {"--markdown", &found->markdown},
-                    {"--print-config", &found->print_config},
-                    {"--runs", &found->runs},
-                    {"--list", &found->list},
-                    {"--identities", &found->identities},
-                    {"--resume", &program->must_resume},
-                    {"--allow-change", &program->allow_change},
-                    {"--extend", &program->extend},
-                    {"--strict", &program->strict},
-                    {"--shared", &program->shared},
-                    {"--complete", &program->only_looks}};
-    for (size_t i = 0; i < sizeof switches / sizeof *switches; i++) {
-        bool *on = switches[i].on;
-        if (strcmp(word, switches[i].name) != 0) continue;
-        *on = true;
-        if (on == &found->quiet || on == &found->verbose) orw_log_set(on == &found->quiet ? ORW_QUIET : ORW_VERBOSE);
+/* Takes argv[*i] and, of NAME VALUE, the next word too; NAME=VALUE means the same. */
+static orw_status take_word(int argc, char **argv, int *i, arguments *found) {
+    const char *word = argv[*i], *equals = strchrnul(word, '=');
+    for (const struct flag *flag = flags; flag->name && *word == '-'; flag++) {
+        void *at = (char *)found + flag->at;
+        if (!*flag->value && (strcmp(word, flag->name) == 0 || strcmp(word, flag->letter) == 0)) {
+            *(bool *)at = true;
+            if (at == &found->quiet || at == &found->verbose)
+                orw_log_set(at == &found->quiet ? ORW_QUIET : ORW_VERBOSE);
+            return ORW_OK;
+        }
+        if (!*flag->value || orw_choice_of(flag->name, word, (size_t)(equals - word)) < 0) continue;
+        if (!*equals && *i + 1 == argc)
+            return orw_error(ORW_ERR_INPUT, "%s: expected a value behind it; see --help", word);
+        *(const char **)at = *equals ? equals + 1 : argv[++*i];
         return ORW_OK;
     }
     if (word[0] == '-') return orw_error(ORW_ERR_INPUT, "unknown option %s; see --help", word);
@@ -55,39 +74,29 @@ static orw_status take_word(orw_program *program, const char *word, arguments *f
 }
 
 /* Reads on after a mistake: whether it is a question decides who tells of that. */
-static orw_status read_arguments(orw_program *program, int argc, char **argv, arguments *found) {
+static orw_status read_arguments(int argc, char **argv, arguments *found) {
     const char **set = found->sets = calloc((size_t)argc + 1, sizeof *found->sets);
-    orw_status status = set ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d arguments", argc);
     char first[1024] = "";
-    for (int i = 1; i < argc && set; i++) {
-        const char *word = argv[i], *value = "";
-        if (takes(argc, argv, &i, "--set", &value))
-            *set++ = value;
-        else if (takes(argc, argv, &i, "--out", &value))
-            found->output = value;
-        else if (takes(argc, argv, &i, "--stage", &value))
-            program->stage = value;
-        else if (takes(argc, argv, &i, "--run", &value))
-            found->run = value;
-        else if (take_word(program, word, found) != ORW_OK && !*first)
+    if (!set) return orw_error(ORW_ERR_SYSTEM, "no memory for %d arguments", argc);
+    for (int i = 1; i < argc; i++) {
+        found->set = NULL;
+        if (take_word(argc, argv, &i, found) != ORW_OK && !*first)
             snprintf(first, sizeof first, "%s", orw_error_text());
-        if (value && begins_with(value, "run.only=")) found->run = NULL; /* the last one counts */
-        if (!value && !*first) snprintf(first, sizeof first, "%s: expected a value behind it; see --help", word);
+        if (found->set) *set++ = found->set;
+        if (found->set && begins_with(found->set, "run.only=")) found->run = NULL; /* the last one counts */
     }
-    program->only_looks |= found->list;
-    return *first ? orw_error(ORW_ERR_INPUT, "%s", first) : status;
+    found->program.only_looks |= found->list;
+    return *first ? orw_error(ORW_ERR_INPUT, "%s", first) : ORW_OK;
 }
 
 static orw_status declare(orw_program *program, const orw_option *const *options) {
     size_t count = 0;
     while (options[count]) count++;
-    const orw_option **all = calloc(count + 2, sizeof *all);
+    ORW_LOCAL(orw_free) const orw_option **all = calloc(count + 2, sizeof *all);
     if (!all) return orw_error(ORW_ERR_SYSTEM, "no memory for a configuration");
     all[0] = orw_own_options;
     memcpy(all + 1, options, count * sizeof *all);
-    const orw_status status = orw_config_create(&program->config, all);
-    free(all);
-    return status;
+    return orw_config_create(&program->config, all);
 }
 
 static orw_status configure(orw_program *program, const arguments *found, const orw_option *const *options) {
@@ -107,30 +116,12 @@ static orw_status configure(orw_program *program, const arguments *found, const 
 }
 
 static void print_help(const orw_program *program, const char *title) {
+    printf("%s - %s\n\nusage: [mpirun -n N] %s CONFIG [options]\n\n", program->name, title, program->name);
+    for (const struct flag *flag = flags; flag->name; flag++)
+        printf("  %-18s%s\n", ORW_FORMAT("%s%s%s", flag->name, *flag->letter ? ", " : flag->value, flag->letter),
+               flag->help);
     printf(
-        "%s - %s\n\n"
-        "usage: [mpirun -n N] %s CONFIG [options]\n\n"
-        "  --set KEY=VALUE   override a key; may be repeated (--set=KEY=VALUE and --out=DIR mean the same)\n"
-        "  --out DIR         results go to DIR/%s (default: results)\n"
-        "  --run WHICH       only this group, GROUP, or run, GROUP/NAME; several with commas between\n"
-        "  --list            print a table of the runs and their state in DIR, and stop\n"
-        "  --stage STAGE     base | rewards | finetune | all: go no further than that (default: all)\n"
-        "  --resume          refuse to start unless there is an earlier run in DIR to go on with\n"
-        "  --allow-change    what was interrupted may go on with other settings; the files' provenance says which\n"
-        "  --extend          complete runs go on for more rounds (finetune.rounds) from the state.h5 that "
-        "checkpoint.keep has\n"
-        "                    left; the shorter ones stay beside them\n"
-        "  --strict          refuse to keep, or to go on with, what was made by other code\n"
-        "  --shared          others that say so too may work in DIR at the same time, each on runs of its own\n"
-        "  --complete        do nothing; exit status 3 where something of what is asked for is not complete in DIR\n"
-        "  --runs            print the options that select each run, a line each, and stop\n"
-        "  --identities      print the keys that each kind of result depends on, and those that none does, and stop\n"
-        "  --quiet, -q       warnings and errors alone\n"
-        "  --verbose, -v     a line of progress every five seconds, where it is no terminal that shows it\n"
-        "  --print-config    print the whole configuration and stop\n"
-        "  --markdown        print the table of keys and stop\n"
-        "  --version         print version and commit and stop\n"
-        "  --help            this text\n\n"
+        "  --version         print version and commit and stop\n\n"
         "A section [run.GROUP] makes a run for each combination of its lists: method, alpha, seed (default:\n"
         "run.seeds, 1,2,3) and any key of fine-tuning or of the solver. --set run.GROUP.KEY=VALUES changes one.\n"
         "What is complete in DIR is kept, what was interrupted goes on from its last checkpoint, on any number of "
@@ -139,8 +130,7 @@ static void print_help(const orw_program *program, const char *title) {
         "second SIGTERM or Ctrl-C: leave at once.\n"
         "Exit status: 0; 1 where a check of the experiment fails; 2 after one line that says what is wrong; 3 "
         "not complete;\n75 stopped by a signal, start it again to go on. --complete, --runs and what else prints and "
-        "stops need no MPI.\n\nKeys:\n",
-        program->name, title, program->name, program->name);
+        "stops need no MPI.\n\nKeys:\n");
     orw_config_print_help(program->config, stdout);
 }
 
@@ -249,20 +239,20 @@ static int end(orw_program *program, orw_status status) {
 
 int orw_program_main(int argc, char **argv, const char *name, const char *title, const orw_option *const *options,
                      const char *const *stages, orw_program_body body) {
-    orw_program program = {.name = name, .stages = stages, .lock = -1};
+    arguments found = {.program = {.name = name, .stages = stages, .lock = -1}, .output = "results"};
+    orw_program *program = &found.program;
     if (argc > 1 && strcmp(argv[1], "--version") == 0) {
         if (orw_comm_is_first()) printf("%s %s\n", name, orw_version());
         return orw_output_close(0);
     }
-    arguments found = {.output = "results"};
-    orw_status status = read_arguments(&program, argc, argv, &found);
-    if (begin(&program, only_prints(&found) || program.only_looks, argc, argv) != ORW_OK) {
+    orw_status status = read_arguments(argc, argv, &found);
+    if (begin(program, only_prints(&found) || program->only_looks, argc, argv) != ORW_OK) {
         fprintf(stderr, "orw: error: %s\n", orw_error_text());
         free(found.sets);
         return ORW_EXIT_ERROR;
     }
-    if (status == ORW_OK) status = configure(&program, &found, options);
-    if (status == ORW_OK) status = only_prints(&found) ? print(&program, &found, title) : work(&program, &found, body);
+    if (status == ORW_OK) status = configure(program, &found, options);
+    if (status == ORW_OK) status = only_prints(&found) ? print(program, &found, title) : work(program, &found, body);
     free(found.sets);
-    return orw_output_close(end(&program, status));
+    return orw_output_close(end(program, status));
 }

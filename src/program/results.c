@@ -24,10 +24,9 @@ orw_status orw_program_check_stages(const orw_program *program) {
 orw_status orw_program_print_identities(const orw_program *program) {
     const orw_option *option;
     for (const char *const *stages = program->stages; *stages; stages++) {
-        char *text = orw_config_identity(program->config, *stages);
+        ORW_LOCAL(orw_free) char *text = orw_config_identity(program->config, *stages);
         if (!text) return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
         for (char *rest = text; *rest;) printf("%s\t%s\n", *stages, strsep(&rest, "\n"));
-        free(text);
     }
     for (int i = 0; (option = orw_config_option_at(program->config, i)); i++)
         if (!orw_option_decides(option, NULL))
@@ -41,7 +40,6 @@ orw_status orw_program_print_identities(const orw_program *program) {
 static orw_status note_other_code(void *context, const orw_place *place, const char *sources) {
     orw_program *program = context;
     const char *ours = orw_dictionary_get(program->about, "sources"), *sub = place->directory + strlen(program->output);
-    char key[ORW_PATH];
     if (program->strict)
         return orw_error(ORW_ERR_INPUT,
                          "%s was made by other code (sources %s, this program's are %s), which --strict refuses; move "
@@ -52,8 +50,7 @@ static orw_status note_other_code(void *context, const orw_place *place, const c
                  "results, another --out makes them again",
                  place->directory, sources, ours);
     if (orw_program_is_run(program, place)) return ORW_OK;
-    snprintf(key, sizeof key, "sources.%s", sub + 1);
-    return orw_dictionary_set(program->about, key, "%s", sources);
+    return orw_dictionary_set(program->about, ORW_FORMAT("sources.%s", sub + 1), "%s", sources);
 }
 
 static bool has_stages(const orw_program *program, const char *wanted) {
@@ -102,23 +99,17 @@ void orw_place_clear(orw_place *place) {
 
 orw_status orw_program_foresee(orw_program *program, const char *sub, const char *stages, const char *parents,
                                const orw_config *config) {
-    orw_place place;
+    ORW_LOCAL(orw_place_clear) orw_place place = {0};
     bool interrupted = false;
     ORW_CALL(orw_program_place_of(program, sub, stages, parents, config, program->about, &place));
     place.settings_only = !*parents;
-    orw_status status = orw_place_foresee(&place, "policy.h5", &interrupted);
-    if (status == ORW_OK && interrupted && !program->interrupted) {
-        program->interrupted = place.directory;
-        place.directory = NULL;
-    }
-    orw_place_clear(&place);
-    return status;
+    ORW_CALL(orw_place_foresee(&place, "policy.h5", &interrupted));
+    if (interrupted && !program->interrupted) program->interrupted = strdup(place.directory);
+    return ORW_OK;
 }
 
 bool orw_run_has(const orw_program *program, const char *run, const char *file) {
-    char path[2 * ORW_PATH];
-    snprintf(path, sizeof path, "%s/runs/%s/%s", program->output, run, file);
-    return orw_file_exists(path);
+    return orw_file_exists(ORW_FORMAT("%s/runs/%s/%s", program->output, run, file));
 }
 
 bool orw_run_is_interrupted(const orw_program *program, const char *run) {
@@ -127,9 +118,8 @@ bool orw_run_is_interrupted(const orw_program *program, const char *run) {
 }
 
 orw_status orw_program_seek_interrupted(orw_program *program) {
-    char runs[ORW_PATH + 8];
     if (program->only_looks || orw_comm_rank(program->comm) != 0) return ORW_OK;
-    snprintf(runs, sizeof runs, "%s/runs", program->output);
+    const char *runs = ORW_FORMAT("%s/runs", program->output);
     DIR *all = opendir(runs); /* there may be none yet */
     for (const struct dirent *entry; all && !program->interrupted && (entry = readdir(all));) {
         const char *name = entry->d_name;

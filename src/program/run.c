@@ -1,6 +1,4 @@
 /* run.c - what one run is: a name and what it overrides of the program's configuration; what its files say of it. */
-#include <stdlib.h>
-
 #include "frame.h"
 
 #define METHOD_CHOICE(name) "|" #name
@@ -14,9 +12,7 @@ const orw_option orw_run_options[] = {
     {.key = NULL}};
 
 bool orw_is_method(const char *name) {
-    for (int m = 0; orw_method_name(m); m++)
-        if (strcmp(name, orw_method_name(m)) == 0) return true;
-    return false;
+    return orw_is_choice(&ORW_METHODS(METHOD_CHOICE)[1], name);
 }
 
 bool orw_is_axis(const orw_option *option) {
@@ -27,55 +23,46 @@ bool orw_is_axis(const orw_option *option) {
     return option->stage && orw_option_decides(option, ORW_STAGE_FINETUNE);
 }
 
-static orw_status set_override(const char *assignment, orw_variant *variant) {
-    char key[64];
-    snprintf(key, sizeof key, "%.*s", (int)strcspn(assignment, "="), assignment);
+static orw_status override(orw_variant *variant, const char *assignment) {
+    const char *key = ORW_FORMAT("%.*s", (int)strcspn(assignment, "="), assignment);
+    ORW_CALL(orw_config_set(variant->config, assignment));
     return orw_dictionary_set(variant->override, key, "%s", orw_config_raw(variant->config, key));
 }
 
-static orw_status name_variant(const char *label, orw_variant *variant) {
-    const orw_config *config = variant->config;
-    const int setting =
-        snprintf(variant->setting, sizeof variant->setting, "%s%s", orw_config_text(config, "run.method"), label);
-    const int name = snprintf(variant->name, sizeof variant->name, "%s-alpha%s-seed%s", variant->setting,
-                              orw_config_raw(config, "run.alpha"), orw_config_raw(config, "run.seed"));
-    if (setting < (int)sizeof variant->setting && name < (int)sizeof variant->name) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "the name of a run is too long: %s", variant->name);
-}
-
-static orw_status derive(const orw_config *from, const char *label, const char *const *overrides,
-                         orw_variant *variant) {
+/* Nothing is overridden yet. */
+static orw_status begin(const orw_config *from, orw_variant *variant) {
     *variant = (orw_variant){.config = NULL};
-    orw_status status = orw_config_derive(from, overrides, &variant->config);
+    orw_status status = orw_config_derive(from, (const char *const[]){NULL}, &variant->config);
     if (status == ORW_OK) status = orw_dictionary_create(&variant->override);
-    for (; status == ORW_OK && *overrides; overrides++) status = set_override(*overrides, variant);
-    if (status == ORW_OK) status = name_variant(label, variant);
     if (status != ORW_OK) orw_variant_clear(variant);
     return status;
 }
 
+static orw_status fill(const char *label, const char *method, double alpha, int seed, const char *const *more,
+                       orw_variant *variant) {
+    char text[ORW_REAL_CHARACTERS];
+    orw_real_text(alpha, text);
+    ORW_CALL(override(variant, ORW_FORMAT("run.method=%s", method)));
+    ORW_CALL(override(variant, ORW_FORMAT("run.alpha=%s", text)));
+    ORW_CALL(override(variant, ORW_FORMAT("run.seed=%d", seed)));
+    for (; more && *more; more++) ORW_CALL(override(variant, *more));
+    const int setting = snprintf(variant->setting, sizeof variant->setting, "%s%s", method, label);
+    const int name = snprintf(variant->name, sizeof variant->name, "%s%s-alpha%s-seed%d", method, label, text, seed);
+    if (setting >= (int)sizeof variant->setting || name >= (int)sizeof variant->name)
+        return orw_error(ORW_ERR_INPUT, "the name of a run is too long: %s", variant->name);
+    return orw_method_settle(method, variant->config);
+}
+
 orw_status orw_variant_make(const orw_config *from, const char *label, const char *method, double alpha, int seed,
                             const char *const *more, orw_variant *variant) {
-    enum { OWN = 3, MOST = 16 };
-    char own[OWN][64], text[ORW_REAL_CHARACTERS];
-    const char *overrides[OWN + MOST + 1] = {own[0], own[1], own[2]};
-    int count = OWN;
-    orw_real_text(alpha, text);
-    snprintf(own[0], sizeof own[0], "run.method=%s", method);
-    snprintf(own[1], sizeof own[1], "run.alpha=%s", text);
-    snprintf(own[2], sizeof own[2], "run.seed=%d", seed);
-    for (; more && *more; more++) {
-        if (count == OWN + MOST) return orw_error(ORW_ERR_INTERNAL, "a run overrides more than %d keys", MOST);
-        overrides[count++] = *more;
-    }
-    ORW_CALL(derive(from, label, overrides, variant));
-    orw_status status = orw_method_settle(method, variant->config);
+    ORW_CALL(begin(from, variant));
+    const orw_status status = fill(label, method, alpha, seed, more, variant);
     if (status != ORW_OK) orw_variant_clear(variant);
     return status;
 }
 
 orw_status orw_variant_base(const orw_config *from, orw_variant *variant) {
-    ORW_CALL(derive(from, "", (const char *const[]){NULL}, variant));
+    ORW_CALL(begin(from, variant));
     snprintf(variant->name, sizeof variant->name, "base");
     snprintf(variant->setting, sizeof variant->setting, "base");
     return ORW_OK;
@@ -98,21 +85,20 @@ void orw_variant_clear(orw_variant *variant) {
 /* run.decides, keys with blanks between. Before a key, ! says that the run's group sets it; + that it has another value
  * than runs had before there was such a key. */
 static orw_status tell_deciding(const orw_variant *variant, orw_dictionary *about) {
-    char *identity = orw_config_identity(variant->config, NULL), line[80];
-    orw_status status = identity ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
+    ORW_LOCAL(orw_free) char *identity = orw_config_identity(variant->config, NULL);
     const orw_option *option;
-    for (int i = 0; identity && status == ORW_OK && (option = orw_config_option_at(variant->config, i)); i++) {
+    if (!identity) return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
+    for (int i = 0; (option = orw_config_option_at(variant->config, i)); i++) {
         if (begins_with(option->key, "run.") || !orw_key_decides_run(variant->config, option->key)) continue;
-        snprintf(line, sizeof line, "\n%s = ", option->key);
+        const char *line = ORW_FORMAT("\n%s = ", option->key);
         const bool younger = option->stage && begins_with(option->stage, ORW_STAGE_LATER) &&
                              (strstr(identity, line) || begins_with(identity, line + 1));
         const char *mark = orw_dictionary_get(variant->override, option->key) ? "!" : younger ? "+" : "";
         const char *before = orw_dictionary_get(about, "run.decides");
-        status = orw_dictionary_set(about, "run.decides", "%s%s%s%s", before ? before : "", before ? " " : "", mark,
-                                    option->key);
+        ORW_CALL(orw_dictionary_set(about, "run.decides", "%s%s%s%s", before ? before : "", before ? " " : "", mark,
+                                    option->key));
     }
-    free(identity);
-    return status;
+    return ORW_OK;
 }
 
 static orw_status describe_variant(const orw_variant *variant, orw_dictionary *about) {
@@ -124,10 +110,8 @@ static orw_status describe_variant(const orw_variant *variant, orw_dictionary *a
     ORW_CALL(orw_dictionary_set(about, "run.tau", "%s", orw_config_raw(variant->config, "weight.tau")));
     for (int i = 0; i < orw_dictionary_size(variant->override); i++) {
         const char *key, *value;
-        char told[72];
         orw_dictionary_at(variant->override, i, &key, &value);
-        snprintf(told, sizeof told, "%s%s", strncmp(key, "run.", 4) == 0 ? "" : "run.", key);
-        ORW_CALL(orw_dictionary_set(about, told, "%s", value));
+        ORW_CALL(orw_dictionary_set(about, begins_with(key, "run.") ? key : ORW_FORMAT("run.%s", key), "%s", value));
     }
     return ORW_OK;
 }

@@ -70,7 +70,7 @@ static orw_status check_run(void *context, const orw_member *run) {
                          run->origin, folder, other);
     ORW_CALL(orw_dictionary_set(seen->names, folder, "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->contents, digest, "%s", run->origin));
-    return blame(run->origin, orw_program_check_batches(run->variant.config, ORW_STAGES_OF_RUN));
+    return orw_blame(run->origin, orw_program_check_batches(run->variant.config, ORW_STAGES_OF_RUN));
 }
 
 static orw_status check_wanted(const char *list, const orw_dictionary *names) {
@@ -138,7 +138,7 @@ static orw_status hand_over(void *context, const orw_member *run) {
     if (!is_chosen(program->config, run)) return ORW_OK;
     ORW_CALL(orw_program_go_on(program));
     const orw_status status = now->body(now->context, &run->variant);
-    if (!complete) return program->looks_ahead && !orw_is_method(run->group) ? blame(run->origin, status) : status;
+    if (!complete) return program->looks_ahead && !orw_is_method(run->group) ? orw_blame(run->origin, status) : status;
     if (status == ORW_OK) return orw_dictionary_set(complete, run->variant.name, "yes");
     if (!program->incomplete) return status;
     program->incomplete = false;

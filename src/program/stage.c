@@ -1,24 +1,18 @@
 /* stage.c - how far a program is to go, whether it may go on, and what a later stage would refuse. */
 #include "frame.h"
 
-static const char *const stage_order[] = {"base", "rewards", "finetune"};
-enum { STAGES = 3 };
+/* In their order, from 0; -1: it is none. NULL, like "all", lies behind the last. */
+static int stage_number(const char *stage) {
+    return stage ? orw_choice_of("base|rewards|finetune|all", stage, strlen(stage)) : stage_number("all");
+}
 
 orw_status orw_program_choose_stage(orw_program *program, const char *stage) {
-    program->last_stage = STAGES - 1;
-    if (!stage || strcmp(stage, "all") == 0) return ORW_OK;
-    for (int i = 0; i < STAGES; i++)
-        if (strcmp(stage, stage_order[i]) == 0) {
-            program->last_stage = i;
-            return ORW_OK;
-        }
+    if ((program->last_stage = stage_number(stage)) >= 0) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "--stage: found '%s', expected base, rewards, finetune or all", stage);
 }
 
 bool orw_program_stage(const orw_program *program, const char *stage) {
-    for (int i = 0; i < STAGES; i++)
-        if (strcmp(stage, stage_order[i]) == 0) return i <= program->last_stage;
-    return false;
+    return stage_number(stage) >= 0 && stage_number(stage) <= program->last_stage;
 }
 
 orw_status orw_program_go_on(const orw_program *program) {
@@ -27,11 +21,6 @@ orw_status orw_program_go_on(const orw_program *program) {
     if (!stop) return ORW_OK;
     orw_log("%s: stopped by a signal; the same command goes on there", program->output);
     return orw_error(ORW_STOPPED, "stopped by a signal");
-}
-
-static bool ends_with(const char *text, const char *end) {
-    size_t length = strlen(text), tail = strlen(end);
-    return length >= tail && strcmp(text + length - tail, end) == 0;
 }
 
 orw_status orw_program_check_batches(const orw_config *config, const char *stages) {

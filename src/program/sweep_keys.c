@@ -7,8 +7,6 @@
  *   sweep.only               all groups
  *
  * By --set they replace those groups of a file, so that a command keeps its meaning when the file is rewritten. */
-#include <stdlib.h>
-
 #include "frame.h"
 #include "orw/textfile.h"
 
@@ -25,16 +23,6 @@ const orw_option orw_sweep_options[] = {
 // clang-format on
 
 enum { TEXT = 4096 }; /* no value of a key is longer */
-
-typedef struct joined {
-    char text[128];
-} joined;
-
-static joined join(const char *start, const char *end) {
-    joined both;
-    snprintf(both.text, sizeof both.text, "%.63s%.63s", start, end);
-    return both;
-}
 
 static const char *text_of(const orw_config *config, const char *key) {
     return orw_config_has(config, key) ? orw_config_raw(config, key) : "";
@@ -89,7 +77,7 @@ orw_status orw_sweep_axis(orw_config *config, const char *origin, const char *ke
     }
     value += strspn(value, " \t");
     if (*value) snprintf(end, TEXT, "/%s=%s", of, value);
-    for (int m = 0; orw_method_name(m); m++) orw_config_forget(config, join("run.", orw_method_name(m)).text, of);
+    for (int m = 0; orw_method_name(m); m++) orw_config_forget(config, ORW_FORMAT("run.%s", orw_method_name(m)), of);
     return orw_config_assign(config, origin, "sweep.over", after + 1);
 }
 
@@ -98,7 +86,7 @@ orw_status orw_sweep_of_one_run(orw_config *config) {
     if (!orw_is_method(method) || !orw_config_has(config, "sweep.seeds") || orw_config_line_at(config, 0))
         return ORW_OK;
     ORW_CALL(clear_lists(config));
-    ORW_CALL(orw_config_assign(config, "", join("sweep.", method).text, text_of(config, "run.alpha")));
+    ORW_CALL(orw_config_assign(config, "", ORW_FORMAT("sweep.%s", method), text_of(config, "run.alpha")));
     ORW_CALL(orw_config_assign(config, "", "sweep.seeds", text_of(config, "run.seed")));
     for (const orw_option *option = orw_run_options; option->key; option++)
         ORW_CALL(orw_config_assign(config, "", option->key, option->preset));
@@ -107,14 +95,13 @@ orw_status orw_sweep_of_one_run(orw_config *config) {
 
 /* A method that --set adds has the axes of the file's [run.orw], as sweep.over holds for all methods. */
 static orw_status inherit_axes(orw_config *config, const char *method) {
-    const joined section = join("run.", method), alphas = join("sweep.", method);
-    if (!*text_of(config, alphas.text) || !orw_config_is_set(config, alphas.text) ||
-        orw_config_line_find(config, section.text, ""))
+    const char *section = ORW_FORMAT("run.%s", method), *alphas = ORW_FORMAT("sweep.%s", method);
+    if (!*text_of(config, alphas) || !orw_config_is_set(config, alphas) || orw_config_line_find(config, section, ""))
         return ORW_OK;
     for (int i = 0; orw_config_line_at(config, i); i++) {
         orw_config_line line = *orw_config_line_at(config, i);
         if (!line.in_file || strcmp(line.section, "run.orw") != 0 || !strchr(line.name, '.')) continue;
-        line.section = section.text;
+        line.section = section;
         ORW_CALL(orw_config_keep(config, line));
     }
     return ORW_OK;
@@ -127,35 +114,32 @@ orw_status orw_sweep_override(orw_config *config) {
     while (i-- > 0) { /* from the end, as lines go */
         const orw_config_line *line = orw_config_line_at(config, i);
         if (!line->in_file || !begins_with(line->section, "run.")) continue;
-        const joined section = join(line->section, "");
-        const char *group = section.text + strlen("run.");
+        const char *section = ORW_FORMAT("%s", line->section), *group = section + strlen("run.");
         const bool main = orw_is_method(group);
-        const joined alphas = join(main ? "sweep." : "also.", group);
-        const bool listed = orw_config_has(config, alphas.text);
-        if (!*line->name && orw_config_is_set(config, listed ? alphas.text : "sweep.beside") &&
-            !*text_of(config, alphas.text))
-            orw_config_forget(config, section.text, NULL);
+        const char *alphas = ORW_FORMAT("%s.%s", main ? "sweep" : "also", group);
+        const bool listed = orw_config_has(config, alphas);
+        if (!*line->name && orw_config_is_set(config, listed ? alphas : "sweep.beside") && !*text_of(config, alphas))
+            orw_config_forget(config, section, NULL);
         else if (main && strchr(line->name, '.') && orw_config_is_set(config, "sweep.over"))
-            orw_config_forget(config, section.text, join(line->name, "").text);
+            orw_config_forget(config, section, ORW_FORMAT("%s", line->name));
         else if (listed && !main && !*line->name && orw_config_is_set(config, "variants.methods")) {
-            ORW_CALL(put(config, section.text, "method", text_of(config, "variants.methods"), "variants.methods"));
-            if (!*text_of(config, "variants.methods")) orw_config_forget(config, section.text, NULL);
+            ORW_CALL(put(config, section, "method", text_of(config, "variants.methods"), "variants.methods"));
+            if (!*text_of(config, "variants.methods")) orw_config_forget(config, section, NULL);
         }
     }
     return ORW_OK;
 }
 
 bool orw_sweep_may_hide(const orw_config *config, const char *method) {
-    const joined alphas = join("sweep.", method);
-    return !orw_config_has(config, alphas.text) || orw_config_is_set(config, alphas.text) ||
+    const char *alphas = ORW_FORMAT("sweep.%s", method);
+    return !orw_config_has(config, alphas) || orw_config_is_set(config, alphas) ||
            orw_config_is_set(config, "sweep.beside") || orw_config_is_set(config, "sweep.only");
 }
 
 /* ---------------------------------------------------------------- translation ----------------------------------- */
 
 static orw_status put_axes(orw_config *groups, const char *section, const char *axes, const char *origin) {
-    char copy[TEXT];
-    for (char *rest = *axes ? strcpy(copy, axes) : NULL; rest;) {
+    for (char *rest = *axes ? ORW_FORMAT("%s", axes) : NULL; rest;) {
         char *values = strsep(&rest, "/");
         const char *key = orw_text_trim(strsep(&values, "="));
         const orw_config_line *known = orw_config_line_find(groups, section, key);
@@ -172,15 +156,16 @@ static orw_status put_axes(orw_config *groups, const char *section, const char *
 static orw_status put_sweep(orw_config *groups, const orw_config *sweep, const char *prefix, const char *origin) {
     int count = 0;
     for (int m = 0; orw_method_name(m); m++) {
-        const joined section = join(prefix, orw_method_name(m)), key = join("sweep.", orw_method_name(m));
-        if (*text_of(sweep, key.text)) {
-            ORW_CALL(put(groups, section.text, "method", orw_method_name(m), origin ? origin : key.text));
-            ORW_CALL(put(groups, section.text, "alpha", text_of(sweep, key.text), origin ? origin : key.text));
-            if (origin) ORW_CALL(put(groups, section.text, "seed", text_of(sweep, "sweep.seeds"), origin));
+        const char *method = orw_method_name(m), *section = ORW_FORMAT("%s%s", prefix, method);
+        const char *key = ORW_FORMAT("sweep.%s", method);
+        if (*text_of(sweep, key)) {
+            ORW_CALL(put(groups, section, "method", method, origin ? origin : key));
+            ORW_CALL(put(groups, section, "alpha", text_of(sweep, key), origin ? origin : key));
+            if (origin) ORW_CALL(put(groups, section, "seed", text_of(sweep, "sweep.seeds"), origin));
             count++;
         }
-        if (orw_config_line_find(groups, section.text, ""))
-            ORW_CALL(put_axes(groups, section.text, text_of(sweep, "sweep.over"), origin ? origin : "sweep.over"));
+        if (orw_config_line_find(groups, section, ""))
+            ORW_CALL(put_axes(groups, section, text_of(sweep, "sweep.over"), origin ? origin : "sweep.over"));
     }
     return count || !origin ? ORW_OK : orw_error(ORW_ERR_INPUT, "%s: found no method, expected METHOD=ALPHAS", origin);
 }
@@ -201,37 +186,34 @@ static orw_status read_words(orw_config *sweep, char *text, const char *origin) 
             return orw_error(ORW_ERR_INPUT, "%s: found over= behind other keys of fine-tuning, expected it before them",
                              origin);
         ORW_CALL(put(sweep, "words", name, values, origin));
-        ORW_CALL(orw_config_assign(sweep, origin, join("sweep.", name).text, values));
+        ORW_CALL(orw_config_assign(sweep, origin, ORW_FORMAT("sweep.%s", name), values));
     }
     return ORW_OK;
 }
 
 /* The sweeps of sweep.beside or sweep.only: groups beside1-orw, beside2-raft. */
 static orw_status put_sweeps(orw_config *groups, const char *key) {
-    char all[TEXT], origin[TEXT + 64], prefix[64], *rest;
+    char all[TEXT], *rest;
     int number = 0;
     if (*strcpy(all, text_of(groups, key)) && !all[strspn(all, "| \t")])
         return orw_error(ORW_ERR_INPUT, "%s: found '%s', expected METHOD=ALPHAS", key, all);
     for (char *one = strtok_r(all, "|", &rest); one; one = strtok_r(NULL, "|", &rest)) {
-        orw_config *sweep = NULL;
-        snprintf(origin, sizeof origin, "%s: '%s'", key, orw_text_trim(one));
-        snprintf(prefix, sizeof prefix, "run.%s%d-", key + strlen("sweep."), ++number);
+        ORW_LOCAL(orw_config_destroy) orw_config *sweep = NULL;
+        const char *origin = ORW_FORMAT("%s: '%s'", key, orw_text_trim(one));
         ORW_CALL(orw_config_derive(groups, (const char *const[]){NULL}, &sweep));
-        orw_status status = read_words(sweep, one, origin);
-        if (status == ORW_OK) status = put_sweep(groups, sweep, prefix, origin);
-        orw_config_destroy(&sweep);
-        ORW_CALL(status);
+        ORW_CALL(read_words(sweep, one, origin));
+        ORW_CALL(put_sweep(groups, sweep, ORW_FORMAT("run.%s%d-", key + strlen("sweep."), ++number), origin));
     }
     return ORW_OK;
 }
 
 static orw_status put_also(orw_config *groups, const char *group, const char *key, const char *value) {
-    const joined section = join("run.", group), alphas = join("also.", group);
-    if (!*text_of(groups, alphas.text) || !*text_of(groups, "variants.methods")) return ORW_OK;
-    ORW_CALL(put(groups, section.text, "alpha", text_of(groups, alphas.text), alphas.text));
-    if (orw_config_line_find(groups, section.text, "method")) return ORW_OK;
-    ORW_CALL(put(groups, section.text, "method", text_of(groups, "variants.methods"), "variants.methods"));
-    return put(groups, section.text, key, value, alphas.text);
+    const char *section = ORW_FORMAT("run.%s", group), *alphas = ORW_FORMAT("also.%s", group);
+    if (!*text_of(groups, alphas) || !*text_of(groups, "variants.methods")) return ORW_OK;
+    ORW_CALL(put(groups, section, "alpha", text_of(groups, alphas), alphas));
+    if (orw_config_line_find(groups, section, "method")) return ORW_OK;
+    ORW_CALL(put(groups, section, "method", text_of(groups, "variants.methods"), "variants.methods"));
+    return put(groups, section, key, value, alphas);
 }
 
 /* What also.rewards and `reward = others` mean: the readers of scenes that are not the experiment's reward. */
