@@ -1,8 +1,6 @@
 /* gaussians.c - T2: q = N(mu, sigma^2) on the line. Under r = a x the mean moves by N tau a sigma^2 and the variance
  * stays; under r = -c x^2 / 2 the precision grows by N tau c. */
-#include <gsl/gsl_statistics_double.h>
 #include <math.h>
-#include <stdlib.h>
 
 #include "theory.h"
 
@@ -20,19 +18,11 @@ const orw_column gaussians_columns[] = {GAUSSIANS(ORW_COLUMN) ORW_COLUMNS_END};
 enum { LINEAR, QUADRATIC, CONTROL, SETTINGS };
 static const char *const setting_names[SETTINGS] = {"gaussian-linear", "gaussian-quadratic", "gaussian-control"};
 
-typedef struct moments {
-    double mean, variance;
-} moments;
-
 typedef struct gaussian_test {
     theory *self;
     double mu, sigma, a, c, tau;
     int rounds;
-    orw_model base;
-    orw_reward *reward[SETTINGS];
     setting plan[SETTINGS];
-    float *x;
-    double *wide;
     double mean_off, variance_off; /* of the control: largest over rounds of the RMS over seeds; the second relative */
 } gaussian_test;
 
@@ -44,51 +34,17 @@ static moments closed_form(const gaussian_test *test, int which, int round) {
     return (moments){test->mu / v / precision, 1 / precision};
 }
 
-static orw_status open_test(theory *self, gaussian_test *test) {
-    const orw_config *config = self->config;
-    *test = (gaussian_test){.self = self,
-                            .mu = orw_config_real(config, "theory.mu"),
-                            .sigma = orw_config_real(config, "theory.sigma"),
-                            .a = orw_config_real(config, "theory.a"),
-                            .c = orw_config_real(config, "theory.c"),
-                            .tau = orw_config_real(config, "theory.tau"),
-                            .rounds = orw_config_int(config, "theory.rounds")};
-    mixture q = {.owner = self, .components = 1, .D = 1, .share = {1}, .at = {test->mu}, .deviation = test->sigma};
-    if (self->checking) return ORW_OK;
-    ORW_CALL(theory_base(self, "gaussian", &q, config, &test->base));
+static orw_status plan_runs(gaussian_test *test) {
     for (int s = 0; s < SETTINGS; s++) {
-        double a = s == LINEAR ? test->a : 0, c = s == QUADRATIC ? test->c : 0;
         setting *plan = &test->plan[s];
-        ORW_CALL(orw_reward_quadratic(1, &a, c, &test->reward[s]));
-        setting_online(self, setting_names[s], &test->base, test->reward[s], plan);
+        ORW_CALL(setting_open(test->self, GAUSSIAN, plan));
+        plan->name = setting_names[s];
+        plan->reward[0] = s == LINEAR ? test->a : 0;
+        plan->reward[1] = s == QUADRATIC ? test->c : 0;
         plan->tau = s == CONTROL ? 0 : test->tau;
         plan->rounds = test->rounds;
-        snprintf(plan->reward_text, sizeof plan->reward_text, "quadratic %.17g %.17g", a, c);
     }
-    size_t count = (size_t)orw_config_int(config, "theory.samples");
-    test->x = malloc(count * sizeof *test->x);
-    test->wide = malloc(count * sizeof *test->wide);
-    return test->x && test->wide ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for the samples");
-}
-
-static void close_test(gaussian_test *test) {
-    for (int s = 0; s < SETTINGS; s++) orw_reward_destroy(&test->reward[s]);
-    orw_model_clear(&test->base);
-    free(test->wide);
-    free(test->x);
-}
-
-static orw_status measure(gaussian_test *test, int which, int seed, int round, moments *found) {
-    int count = orw_config_int(test->self->config, "theory.samples");
-    float *values;
-    ORW_CALL(theory_policy(test->self, &test->plan[which], seed, round, &values));
-    orw_status status = theory_draw(test->self, test->base.network, values, 90001 + (uint64_t)seed,
-                                    ORW_PURPOSE_EVALUATE, count, test->x);
-    free(values);
-    for (int i = 0; i < count; i++) test->wide[i] = test->x[i];
-    found->mean = gsl_stats_mean(test->wide, 1, (size_t)count);
-    found->variance = gsl_stats_variance_m(test->wide, 1, (size_t)count, found->mean);
-    return status;
+    return ORW_OK;
 }
 
 /* Measures all seeds at one round: mean[s], variance[s] and a row of the table. */
@@ -98,8 +54,8 @@ static orw_status measure_seeds(gaussian_test *test, int which, int round, doubl
     moments expected = closed_form(test, which, round);
     double mean_off[SEEDS_MOST], variance_off[SEEDS_MOST];
     for (int s = 0; s < n; s++) {
-        moments found;
-        ORW_CALL(measure(test, which, self->seeds[s], round, &found));
+        ORW_CALL(theory_sample(self, &test->plan[which], self->seeds[s], round, self->samples));
+        const moments found = theory_moments(self, NULL);
         mean[s] = found.mean;
         variance[s] = found.variance;
         mean_off[s] = found.mean - expected.mean;
@@ -109,8 +65,7 @@ static orw_status measure_seeds(gaussian_test *test, int which, int round, doubl
         test->mean_off = fmax(test->mean_off, rms_of(mean_off, n));
         test->variance_off = fmax(test->variance_off, rms_of(variance_off, n));
     }
-    const double row[] = {GAUSSIANS(ORW_VALUE)};
-    return orw_table_append(self->gaussians, row);
+    return RECORD(self, gaussians, GAUSSIANS);
 }
 
 /* How far finite training may leave the mean: the control's own error, and its relative error of the variance on the
@@ -121,37 +76,36 @@ static double mean_allowance(const gaussian_test *test, double expected) {
 
 static orw_status judge(gaussian_test *test, int which) {
     theory *self = test->self;
-    int n = self->seed_count;
     double mean[SEEDS_MOST], variance[SEEDS_MOST], precision[SEEDS_MOST];
-    char label[128];
     for (int round = 0; round <= test->rounds; round++) ORW_CALL(measure_seeds(test, which, round, mean, variance));
     moments expected = closed_form(test, which, test->rounds);
-    snprintf(label, sizeof label, "mu=%g sigma=%g %s=%g tau=%g N=%d", test->mu, test->sigma,
-             which == LINEAR ? "a" : "c", which == LINEAR ? test->a : test->c, test->tau, test->rounds);
+    const char *label =
+        ORW_FORMAT("mu=%g sigma=%g %s=%g tau=%g N=%d", test->mu, test->sigma, which == LINEAR ? "a" : "c",
+                   which == LINEAR ? test->a : test->c, test->tau, test->rounds);
     ORW_CALL(verdict_equal(self, "T2", which == LINEAR ? "mean, linear reward" : "mean, quadratic reward", label,
-                           expected.mean, mean_of(mean, n), standard_error(mean, n),
-                           mean_allowance(test, expected.mean)));
+                           expected.mean, over_seeds(self, mean), mean_allowance(test, expected.mean)));
     if (which == LINEAR)
-        return verdict_equal(self, "T2", "variance, linear reward", label, expected.variance, mean_of(variance, n),
-                             standard_error(variance, n), expected.variance * test->variance_off);
-    for (int s = 0; s < n; s++) precision[s] = 1 / variance[s];
-    return verdict_equal(self, "T2", "precision, quadratic reward", label, 1 / expected.variance, mean_of(precision, n),
-                         standard_error(precision, n), test->variance_off / expected.variance);
+        return verdict_equal(self, "T2", "variance, linear reward", label, expected.variance,
+                             over_seeds(self, variance), expected.variance * test->variance_off);
+    for (int s = 0; s < self->seed_count; s++) precision[s] = 1 / variance[s];
+    return verdict_equal(self, "T2", "precision, quadratic reward", label, 1 / expected.variance,
+                         over_seeds(self, precision), test->variance_off / expected.variance);
 }
 
 orw_status test_gaussians(theory *self) {
-    gaussian_test test;
+    const orw_config *config = self->config;
+    gaussian_test test = {.self = self,
+                          .mu = orw_config_real(config, "theory.mu"),
+                          .sigma = orw_config_real(config, "theory.sigma"),
+                          .a = orw_config_real(config, "theory.a"),
+                          .c = orw_config_real(config, "theory.c"),
+                          .tau = orw_config_real(config, "theory.tau"),
+                          .rounds = orw_config_int(config, "theory.rounds")};
     double mean[SEEDS_MOST], variance[SEEDS_MOST];
-    orw_status status = open_test(self, &test);
-    if (self->checking) {
-        close_test(&test);
-        return status;
-    }
-    if (status == ORW_OK) status = theory_run_all(self, test.plan, SETTINGS);
-    for (int round = 0; round <= test.rounds && status == ORW_OK; round++)
-        status = measure_seeds(&test, CONTROL, round, mean, variance);
-    if (status == ORW_OK) status = judge(&test, LINEAR);
-    if (status == ORW_OK) status = judge(&test, QUADRATIC);
-    close_test(&test);
-    return status;
+    if (self->checking) return ORW_OK;
+    ORW_CALL(plan_runs(&test));
+    ORW_CALL(theory_run_all(self, test.plan, SETTINGS));
+    for (int round = 0; round <= test.rounds; round++) ORW_CALL(measure_seeds(&test, CONTROL, round, mean, variance));
+    ORW_CALL(judge(&test, LINEAR));
+    return judge(&test, QUADRATIC);
 }

@@ -1,41 +1,37 @@
 /* loop.c - pre-trained fields for known distributions, and fine-tuning runs of the real loop on them. */
-#include <math.h>
-#include <stdlib.h>
-#include <string.h>
-
 #include "theory.h"
 
-/* ---------------------------------------------------------------- configurations, provenance, places ------------ */
+const char *const problem_names[PROBLEMS] = {"points", "gaussian", "mixture"};
 
-orw_status theory_about(const theory *self, orw_dictionary **copy) {
-    ORW_CALL(orw_dictionary_create(copy));
-    orw_status status = orw_dictionary_add(*copy, self->program->about);
-    if (status != ORW_OK) orw_dictionary_destroy(copy);
-    return status;
-}
-
-orw_status theory_record_model(theory *self, const char *kind, const char *name, const char *digest) {
-    char key[256];
-    snprintf(key, sizeof key, "%s.%s", kind, name);
-    return orw_dictionary_set(self->about, key, "%s", digest);
+orw_status theory_load(theory *self, const char *file, const char *key, orw_model *model) {
+    const char *path = ORW_FORMAT("%s/%s", self->program->output, file);
+    ORW_CALL(orw_comm_agree(self->program->comm, orw_model_load(path, &model->network, &model->values, model->digest)));
+    return key ? orw_dictionary_set(self->about, key, "%s", model->digest) : ORW_OK;
 }
 
 /* ---------------------------------------------------------------- mixtures and their bases ---------------------- */
 
-orw_status mixture_read(const theory *self, const char *key, double deviation, mixture *q) {
-    char at[64], shares[64];
-    snprintf(at, sizeof at, "%s.at", key);
-    snprintf(shares, sizeof shares, "%s.shares", key);
-    *q = (mixture){.owner = self, .D = PLANE, .deviation = deviation};
-    int numbers = orw_config_reals(self->config, at, POINTS_MOST * PLANE, q->at);
-    q->components = orw_config_reals(self->config, shares, POINTS_MOST, q->share);
+orw_status mixture_read(theory *self, int problem) {
+    const orw_config *config = self->config;
+    mixture *q = &self->q[problem];
+    if (problem == GAUSSIAN) {
+        *q = (mixture){
+            config, 1, 1, {1}, {orw_config_real(config, "theory.mu")}, orw_config_real(config, "theory.sigma")};
+        return ORW_OK;
+    }
+    const char *at = ORW_FORMAT("%s.at", problem_names[problem]),
+               *shares = ORW_FORMAT("%s.shares", problem_names[problem]);
+    *q = (mixture){config, .D = PLANE,
+                   .deviation = problem == POINTS ? 0 : orw_config_real(config, "mixture.deviation")};
+    int numbers = orw_config_reals(config, at, POINTS_MOST * PLANE, q->at);
+    q->components = orw_config_reals(config, shares, POINTS_MOST, q->share);
     if (q->components < 2 || q->components > POINTS_MOST || numbers != q->components * PLANE)
         return orw_error(ORW_ERR_INPUT, "%s, %s: found %d numbers and %d shares, expected x and y of 2 to %d points",
                          at, shares, numbers, q->components, POINTS_MOST);
-    double sum = 0;
-    for (int k = 0; k < q->components; k++) sum += q->share[k];
-    if (sum <= 0) return orw_error(ORW_ERR_INPUT, "%s: found only zeros, expected a positive sum", shares);
-    for (int k = 0; k < q->components; k++) q->share[k] /= sum;
+    if (mean_of(q->share, q->components) <= 0)
+        return orw_error(ORW_ERR_INPUT, "%s: found only zeros, expected a positive sum", shares);
+    normalise(q->components, q->share);
+    for (int i = 0; i < numbers && problem == POINTS; i++) self->points[i] = (float)q->at[i];
     return ORW_OK;
 }
 
@@ -54,43 +50,35 @@ static void draw_one(const void *context, orw_stream *stream, float *x1, int *co
 
 static orw_status describe(const void *context, orw_dictionary *description) {
     const mixture *q = context;
-    const orw_config *config = q->owner->config;
     ORW_CALL(orw_dictionary_set(description, "kind", "mlp"));
     ORW_CALL(orw_dictionary_set(description, "dimension", "%zu", q->D));
-    ORW_CALL(orw_dictionary_set(description, "hidden", "%s", orw_config_raw(config, "theory.hidden")));
-    return orw_dictionary_set(description, "time_features", "%d", orw_config_int(config, "theory.time_features"));
+    ORW_CALL(orw_dictionary_set(description, "hidden", "%s", orw_config_raw(q->config, "theory.hidden")));
+    return orw_dictionary_set(description, "time_features", "%d", orw_config_int(q->config, "theory.time_features"));
 }
 
 orw_status theory_base(theory *self, const char *name, const mixture *q, const orw_config *config, orw_model *base) {
     const orw_generator generator = {
         .context = q, .height = 1, .width = 1, .channels = (int)q->D, .draw = draw_one, .describe = describe};
-    char sub[64], parents[1024];
-    orw_place place;
-    size_t used = (size_t)snprintf(parents, sizeof parents, "deviation = %.17g\n", q->deviation);
+    ORW_LOCAL(orw_place_clear) orw_place place = {0};
+    char parents[PARENTS] = "";
+    orw_append(parents, PARENTS, "deviation = %.17g\n", q->deviation);
     for (int k = 0; k < q->components; k++) {
-        used += (size_t)snprintf(parents + used, sizeof parents - used, "component = %.9g", q->share[k]);
-        for (size_t j = 0; j < q->D; j++)
-            used += (size_t)snprintf(parents + used, sizeof parents - used, " %.9g", q->at[(size_t)k * q->D + j]);
-        used += (size_t)snprintf(parents + used, sizeof parents - used, "\n");
+        orw_append(parents, PARENTS, "component = %.9g", q->share[k]);
+        for (size_t j = 0; j < q->D; j++) orw_append(parents, PARENTS, " %.9g", q->at[(size_t)k * q->D + j]);
+        orw_append(parents, PARENTS, "\n");
     }
-    snprintf(sub, sizeof sub, "bases/%s", name);
-    orw_dictionary *about = NULL;
-    ORW_CALL(theory_about(self, &about));
-    orw_status status = orw_program_place_of(self->program, sub, ORW_STAGE_BASE, parents, config, about, &place);
-    if (status == ORW_OK) {
-        status = orw_pretrain_generator(&place, &generator, base);
-        orw_place_clear(&place);
-    }
-    if (status == ORW_OK) status = theory_record_model(self, "base", name, base->digest);
-    orw_dictionary_destroy(&about);
-    return status;
+    ORW_CALL(orw_program_place_of(self->program, ORW_FORMAT("bases/%s", name), ORW_STAGE_BASE, parents, config,
+                                  self->program->about, &place));
+    ORW_CALL(orw_pretrain_generator(&place, &generator, base));
+    return orw_dictionary_set(self->about, ORW_FORMAT("base.%s", name), "%s", base->digest);
 }
 
-void setting_online(const theory *self, const char *name, const orw_model *base, orw_reward *reward, setting *plan) {
+/* ---------------------------------------------------------------- settings and their runs ----------------------- */
+
+orw_status setting_open(theory *self, int problem, setting *plan) {
     const orw_config *config = self->config;
-    *plan = (setting){.name = name,
-                      .base = base,
-                      .reward = orw_rewards_only(reward),
+    *plan = (setting){.problem = problem,
+                      .method = "orw",
                       .rounds = 1,
                       .draws = orw_config_int(config, "theory.draws"),
                       .updates_per_draw = orw_config_int(config, "theory.updates_per_draw"),
@@ -98,6 +86,33 @@ void setting_online(const theory *self, const char *name, const orw_model *base,
                       .ema = orw_config_real(config, "theory.ema"),
                       .final_share = 1,
                       .normalise = "mean"};
+    ORW_CALL(mixture_read(self, problem));
+    if (self->checking || self->base[problem].network) return ORW_OK;
+    return theory_base(self, problem_names[problem], &self->q[problem], config, &self->base[problem]);
+}
+
+orw_status setting_read_rewards(const theory *self, const char *key, setting *plan) {
+    if (orw_config_reals(self->config, key, POINTS_MOST, plan->reward) == self->q[POINTS].components) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: found '%s', expected one for each of the %d points", key,
+                     orw_config_raw(self->config, key), self->q[POINTS].components);
+}
+
+orw_status setting_reward(const theory *self, const setting *plan, orw_reward **reward) {
+    const mixture *q = &self->q[plan->problem];
+    float table[POINTS_MOST];
+    if (plan->problem != POINTS) return orw_reward_quadratic(q->D, plan->reward, plan->reward[q->D], reward);
+    for (int k = 0; k < q->components; k++) table[k] = (float)plan->reward[k];
+    return orw_reward_table(q->components, PLANE, self->points, table, reward);
+}
+
+void setting_parents(const theory *self, const setting *plan, char text[PARENTS]) {
+    const mixture *q = &self->q[plan->problem];
+    const bool table = plan->problem == POINTS;
+    orw_append(text, PARENTS, "base = %s\nreward = %s", self->base[plan->problem].digest,
+               table ? "table" : "quadratic");
+    for (int k = 0; table && k < q->components; k++) orw_append(text, PARENTS, " %.9g", (float)plan->reward[k]);
+    for (size_t j = 0; !table && j <= q->D; j++) orw_append(text, PARENTS, " %.17g", plan->reward[j]);
+    orw_append(text, PARENTS, "\n");
 }
 
 /* What theory_variant overrides. */
@@ -116,68 +131,37 @@ orw_status theory_check_own(const orw_config *config) {
 }
 
 orw_status theory_variant(const theory *self, const setting *plan, int seed, orw_variant *variant) {
-    char lines[10][64], label[64];
-    const char *assignments[11] = {NULL};
-    int n = 0;
-    snprintf(lines[n++], sizeof *lines, "finetune.rounds=%d", plan->rounds * plan->draws);
-    snprintf(lines[n++], sizeof *lines, "finetune.updates_per_round=%d", plan->updates_per_draw);
-    snprintf(lines[n++], sizeof *lines, "finetune.batch=%d", plan->batch);
-    snprintf(lines[n++], sizeof *lines, "finetune.final_share=%.17g", plan->final_share);
-    snprintf(lines[n++], sizeof *lines, "behaviour.refresh=%d",
-             plan->refresh ? plan->refresh : plan->draws * plan->updates_per_draw);
-    snprintf(lines[n++], sizeof *lines, "behaviour.ema=%.17g", plan->ema);
-    snprintf(lines[n++], sizeof *lines, "weight.tau=%.17g", plan->tau);
-    snprintf(lines[n++], sizeof *lines, "weight.normalise=%s", plan->normalise);
-    snprintf(lines[n++], sizeof *lines, "policies.every=%d", plan->draws);
-    snprintf(lines[n++], sizeof *lines, "evaluate.every=%d", plan->draws);
-    for (int i = 0; i < n; i++) assignments[i] = lines[i];
-    snprintf(label, sizeof label, "-%s", plan->name);
-    return orw_variant_make(self->config, label, plan->method ? plan->method : "orw", plan->alpha, seed, assignments,
+    const char *const assignments[] = {
+        ORW_FORMAT("finetune.rounds=%d", plan->rounds * plan->draws),
+        ORW_FORMAT("finetune.updates_per_round=%d", plan->updates_per_draw),
+        ORW_FORMAT("finetune.batch=%d", plan->batch),
+        ORW_FORMAT("finetune.final_share=%.17g", plan->final_share),
+        ORW_FORMAT("behaviour.refresh=%d", plan->refresh ? plan->refresh : plan->draws * plan->updates_per_draw),
+        ORW_FORMAT("behaviour.ema=%.17g", plan->ema),
+        ORW_FORMAT("weight.tau=%.17g", plan->tau),
+        ORW_FORMAT("weight.normalise=%s", plan->normalise),
+        ORW_FORMAT("policies.every=%d", plan->draws),
+        ORW_FORMAT("evaluate.every=%d", plan->draws),
+        NULL};
+    return orw_variant_make(self->config, ORW_FORMAT("-%s", plan->name), plan->method, plan->alpha, seed, assignments,
                             variant);
 }
 
-/* The digest of a run's last policy into the provenance of the results. */
-static orw_status record_policy(theory *self, const orw_place *place, const char *run) {
-    char path[ORW_PATH], digest[17];
-    orw_network *network = NULL;
-    float *values = NULL;
-    ORW_CALL(orw_place_path(place, "policy.h5", path, sizeof path));
-    orw_status status = orw_model_load(path, &network, &values, digest);
-    free(values);
-    orw_network_destroy(&network);
-    ORW_CALL(orw_comm_agree(self->program->comm, status));
-    return theory_record_model(self, "policy", run, digest);
-}
-
 orw_status theory_run(theory *self, const setting *plan, int seed) {
-    orw_method method = {.name = NULL};
-    orw_place place = {0};
-    orw_variant variant = {.config = NULL};
-    orw_dictionary *about = NULL;
-    char sub[sizeof variant.name + 8], parents[1024];
-    orw_status status;
-    snprintf(parents, sizeof parents, "base = %s\nreward = %s\n", plan->base->digest, plan->reward_text);
-    ORW_TRY(status, theory_variant(self, plan, seed, &variant), done);
-    snprintf(sub, sizeof sub, "runs/%s", variant.name);
-    ORW_TRY(status, orw_method_of_run(variant.config, &method), done);
-    ORW_TRY(status, orw_program_about_run(self->program, &variant, &about), done);
-    ORW_TRY(status, orw_dictionary_set(about, "run.base", "%s", plan->base->digest), done);
-    ORW_TRY(status, orw_program_place_of(self->program, sub, ORW_STAGES_OF_RUN, parents, variant.config, about, &place),
-            done);
-    const orw_finetune_setup setup = {.place = &place,
-                                      .network = plan->base->network,
-                                      .reference = plan->base->values,
-                                      .rewards = &plan->reward,
-                                      .method = &method,
-                                      .seed = (uint64_t)seed};
-    ORW_TRY(status, orw_finetune(&setup), done);
-    status = record_policy(self, &place, variant.name);
-done:
-    orw_place_clear(&place);
-    orw_method_clear(&method);
-    orw_dictionary_destroy(&about);
-    orw_variant_clear(&variant);
-    return status;
+    ORW_LOCAL(orw_variant_clear) orw_variant variant = {0};
+    ORW_LOCAL(orw_reward_destroy) orw_reward *reward = NULL;
+    ORW_LOCAL(orw_model_clear) orw_model policy = {0};
+    const orw_model *base = &self->base[plan->problem];
+    ORW_CALL(theory_variant(self, plan, seed, &variant));
+    ORW_CALL(orw_dictionary_set(variant.override, "run.base", "%s", base->digest));
+    ORW_CALL(setting_reward(self, plan, &reward));
+    const orw_rewards rewards = orw_rewards_only(reward);
+    orw_run_frame frame = {self->program,
+                           .setup = {.network = base->network, .reference = base->values, .rewards = &rewards}};
+    setting_parents(self, plan, frame.parents);
+    ORW_CALL(orw_run_one(&frame, &variant, ORW_STAGES_OF_RUN));
+    return theory_load(self, ORW_FORMAT("runs/%s/policy.h5", variant.name), ORW_FORMAT("policy.%s", variant.name),
+                       &policy);
 }
 
 orw_status theory_run_all(theory *self, const setting *plan, int settings) {
@@ -186,22 +170,16 @@ orw_status theory_run_all(theory *self, const setting *plan, int settings) {
     return ORW_OK;
 }
 
-orw_status theory_policy(theory *self, const setting *plan, int seed, int round, float **values) {
-    *values = NULL;
-    if (round == 0) {
-        *values = orw_network_values(plan->base->network);
-        if (!*values) return orw_error(ORW_ERR_SYSTEM, "no memory for a policy");
-        memcpy(*values, plan->base->values, orw_network_size(plan->base->network) * sizeof(float));
-        return ORW_OK;
-    }
-    char path[ORW_PATH + 256];
-    orw_network *network = NULL;
-    orw_variant variant;
+orw_status theory_policy(theory *self, const setting *plan, int seed, int round, orw_model *policy) {
+    ORW_LOCAL(orw_variant_clear) orw_variant variant = {0};
     ORW_CALL(theory_variant(self, plan, seed, &variant));
-    snprintf(path, sizeof path, "%s/runs/%s/policies/round-%06d.h5", self->program->output, variant.name,
-             round * plan->draws);
-    orw_variant_clear(&variant);
-    orw_status status = orw_model_load(path, &network, values, NULL);
-    orw_network_destroy(&network);
-    return orw_comm_agree(self->program->comm, status);
+    return theory_load(self, ORW_FORMAT("runs/%s/policies/round-%06d.h5", variant.name, round * plan->draws), NULL,
+                       policy);
+}
+
+orw_status theory_sample(theory *self, const setting *plan, int seed, int round, int count) {
+    ORW_LOCAL(orw_model_clear) orw_model policy = {0};
+    if (round > 0) ORW_CALL(theory_policy(self, plan, seed, round, &policy));
+    return theory_draw(self, round > 0 ? &policy : &self->base[plan->problem], measuring(seed), ORW_PURPOSE_EVALUATE,
+                       count, self->x);
 }

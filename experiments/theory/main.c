@@ -3,6 +3,7 @@
  * mixture.c, coupling.c and tilts.c, one file per test. README.md beside this file says what is expected and what was
  * found. */
 #include <math.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "theory.h"
@@ -21,9 +22,9 @@ static orw_status check_program(const orw_program *program) {
     return theory_check_own(program->config);
 }
 
+/* These are cut into shards like the batches, which every program checks. */
 static orw_status check_counts(const orw_config *config) {
-    static const char *const counts[] = {"theory.samples",  "theory.transported", "theory.batch",
-                                         "minimiser.batch", "evaluate.count",     "pretrain.batch"};
+    static const char *const counts[] = {"theory.samples", "theory.transported"};
     int shards = orw_config_int(config, "parallel.shards");
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
         int count = orw_config_int(config, counts[i]);
@@ -56,7 +57,7 @@ static orw_status check_schedule(const orw_config *config) {
 }
 
 static orw_status open_theory(orw_program *program, theory *self) {
-    *self = (theory){.program = program, .config = program->config, .speaks = orw_comm_rank(program->comm) == 0};
+    self->speaks = orw_comm_rank(program->comm) == 0;
     ORW_CALL(check_program(program));
     self->seed_count = orw_config_ints(self->config, "theory.seeds", SEEDS_MOST, self->seeds);
     if (self->seed_count < 2 || self->seed_count > SEEDS_MOST)
@@ -64,79 +65,58 @@ static orw_status open_theory(orw_program *program, theory *self) {
                          self->seed_count, SEEDS_MOST);
     ORW_CALL(check_counts(self->config));
     ORW_CALL(check_schedule(self->config));
-    ORW_CALL(theory_about(self, &self->about));
-    ORW_CALL(orw_tape_create(&self->tape));
-    ORW_CALL(orw_table_create("verdicts", verdict_columns, &self->verdicts));
-    ORW_CALL(orw_table_create("points", points_columns, &self->points));
-    ORW_CALL(orw_table_create("gaussians", gaussians_columns, &self->gaussians));
-    ORW_CALL(orw_table_create("minimiser", minimiser_columns, &self->minimiser));
-    ORW_CALL(orw_table_create("bound", bound_columns, &self->bound));
-    ORW_CALL(orw_table_create("trade", trade_columns, &self->trade));
-    ORW_CALL(orw_table_create("coupling", coupling_columns, &self->coupling));
-    ORW_CALL(orw_table_create("tilts", tilts_columns, &self->tilts));
-    return orw_table_create("frontier", frontier_columns, &self->frontier);
+    ORW_CALL(orw_dictionary_create(&self->about));
+    ORW_CALL(orw_dictionary_add(self->about, program->about));
+#define CREATE(name) ORW_CALL(orw_table_create(#name, name##_columns, &self->table[TABLE_##name]));
+    TABLES(CREATE)
+    self->samples = orw_config_int(self->config, "theory.samples");
+    self->transported = orw_config_int(self->config, "theory.transported");
+    const size_t most = (size_t)(self->samples > self->transported ? self->samples : self->transported);
+    self->x = malloc(most * PLANE * sizeof *self->x);
+    self->y = malloc(most * PLANE * sizeof *self->y);
+    self->wide = malloc(most * sizeof *self->wide);
+    if (!self->x || !self->y || !self->wide) return orw_error(ORW_ERR_SYSTEM, "no memory for the samples");
+    return orw_tape_create(&self->tape);
 }
 
 static void close_theory(theory *self) {
-    orw_table_destroy(&self->frontier);
-    orw_table_destroy(&self->tilts);
-    orw_table_destroy(&self->coupling);
-    orw_table_destroy(&self->trade);
-    orw_table_destroy(&self->bound);
-    orw_table_destroy(&self->minimiser);
-    orw_table_destroy(&self->gaussians);
-    orw_table_destroy(&self->points);
-    orw_table_destroy(&self->verdicts);
+    for (int t = 0; t < TABLE_COUNT; t++) orw_table_destroy(&self->table[t]);
+    for (int p = 0; p < PROBLEMS; p++) orw_model_clear(&self->base[p]);
+    free(self->x);
+    free(self->y);
+    free(self->wide);
     orw_tape_destroy(&self->tape);
     orw_dictionary_destroy(&self->about);
 }
 
-static bool wanted(const theory *self, const char *test) {
-    char word[16];
-    int count = orw_config_words(self->config, "theory.tests", 0, word, sizeof word);
-    for (int i = 0; i < count; i++) {
-        orw_config_words(self->config, "theory.tests", i, word, sizeof word);
-        if (strcmp(word, test) == 0) return true;
-    }
-    return false;
-}
-
-static orw_status check_tests(const theory *self) {
-    char word[16];
-    int count = orw_config_words(self->config, "theory.tests", 0, word, sizeof word);
-    for (int i = 0; i < count; i++) {
-        orw_config_words(self->config, "theory.tests", i, word, sizeof word);
-        if (strlen(word) != 2 || word[0] != 'T' || word[1] < '1' || word[1] > '7')
-            return orw_error(ORW_ERR_INPUT, "theory.tests: found '%s', expected T1 to T7", word);
-    }
-    return ORW_OK;
-}
-
 static orw_status run_tests(theory *self) {
-    bool bound = wanted(self, "T4"), trade = wanted(self, "T5");
-    if (wanted(self, "T1")) ORW_CALL(test_points(self));
-    if (wanted(self, "T2")) ORW_CALL(test_gaussians(self));
-    if (wanted(self, "T3")) ORW_CALL(test_minimiser(self));
-    if (bound || trade) ORW_CALL(test_mixture(self, bound, trade));
-    if (bound) ORW_CALL(test_shift(self));
-    if (wanted(self, "T6")) ORW_CALL(test_coupling(self));
-    return wanted(self, "T7") ? test_tilts(self) : ORW_OK;
+    bool wanted[8] = {false}; /* by the test's number */
+    char word[16];
+    for (int i = 0; i < orw_config_words(self->config, "theory.tests", i, word, sizeof word); i++) {
+        if (!orw_is_choice("T1|T2|T3|T4|T5|T6|T7", word))
+            return orw_error(ORW_ERR_INPUT, "theory.tests: found '%s', expected T1 to T7", word);
+        wanted[word[1] - '0'] = true;
+    }
+    if (wanted[1]) ORW_CALL(test_points(self));
+    if (wanted[2]) ORW_CALL(test_gaussians(self));
+    if (wanted[3]) ORW_CALL(test_minimiser(self));
+    if (wanted[4] || wanted[5]) ORW_CALL(test_mixture(self, wanted[4], wanted[5]));
+    if (wanted[4]) ORW_CALL(test_shift(self));
+    if (wanted[6]) ORW_CALL(test_coupling(self));
+    return wanted[7] ? test_tilts(self) : ORW_OK;
 }
 
 static orw_status run_all(orw_program *program) {
-    theory self;
-    orw_status status = open_theory(program, &self);
-    if (status == ORW_OK) status = check_tests(&self);
-    bool done = false;
-    self.checking = true;
-    if (status == ORW_OK) status = run_tests(&self);
+    ORW_LOCAL(close_theory) theory self = {.program = program, .config = program->config, .checking = true};
+    bool done;
+    ORW_CALL(open_theory(program, &self));
+    ORW_CALL(run_tests(&self));
     self.checking = false;
-    if (status == ORW_OK) status = orw_comm_agree(program->comm, orw_program_seek_interrupted(program));
-    if (status == ORW_OK) status = results_replay(&self, &done);
-    if (status == ORW_OK && !done) status = run_tests(&self);
-    if (status == ORW_OK && !done) status = results_write(&self);
-    close_theory(&self);
-    return status;
+    ORW_CALL(orw_comm_agree(program->comm, orw_program_seek_interrupted(program)));
+    ORW_CALL(results_replay(&self, &done));
+    if (done) return ORW_OK;
+    ORW_CALL(run_tests(&self));
+    return results_write(&self);
 }
 
 int main(int argc, char **argv) {

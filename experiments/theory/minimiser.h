@@ -12,36 +12,32 @@ enum { PROBES = 2048, NUMBERS = PROBES * PLANE };
 
 typedef struct minimiser_test {
     theory *self;
-    mixture q;
-    orw_model base;
+    const orw_model *base;
     orw_reward *reward;
     int support, alphas;
     double alpha[ALPHAS_MOST], tau;
     setting plan;
-    float *x1, *weight;        /* [support, PLANE], [support] */
-    float *t, *x;              /* [PROBES], [PROBES, PLANE] */
-    double *numerator, *mass;  /* E[w u | x] and E[w | x] at the probes */
-    double *start, *direction; /* v_ref; v* at alpha 0 minus v_ref */
-    double *square;            /* [support] */
+    float *x1, *weight;                        /* [support, PLANE], [support] */
+    double *square;                            /* [support] */
+    float t[PROBES], x[NUMBERS];               /* the probes */
+    double numerator[NUMBERS], mass[PROBES];   /* E[w u | x] and E[w | x] there */
+    double start[NUMBERS], direction[NUMBERS]; /* v_ref; v* at alpha 0 minus v_ref */
 } minimiser_test;
 
+/* Of the fields of all seeds. */
 typedef struct comparison {
-    double expected, measured; /* projections on the direction, as shares of it */
-    double distance;           /* RMS of v - v* */
-    double astray;             /* |projection of v - v*| */
+    double expected[SEEDS_MOST], measured[SEEDS_MOST]; /* projections on the direction, as shares of it */
+    double gap[SEEDS_MOST];                            /* projection of v - v* */
+    double distance[SEEDS_MOST];                       /* RMS of v - v* */
 } comparison;
-
-typedef struct control_error {
-    double astray, distance; /* RMS over seeds */
-} control_error;
 
 /* The support of the run with this seed, its weights, and random points of its paths. */
 orw_status minimiser_support(minimiser_test *test, int seed, double tau);
 /* E[w u | x_t = x] into flow[PLANE], and E[w | x_t = x]. */
 void minimiser_expectations(const minimiser_test *test, double t, const float *x, double *flow, double *mass);
-/* Holds a field against v* of (tau, alpha) on the support of the runs with this seed. */
-orw_status minimiser_compare(minimiser_test *test, float *values, double tau, double alpha, int seed, comparison *out);
-/* The second control: over the seeds, the error of the direct fits. */
-orw_status minimiser_direct(minimiser_test *test, control_error *found);
+/* Holds a field against v* of the plan's tau and alpha, on the support of the runs with seed number s. */
+orw_status minimiser_compare(minimiser_test *test, const orw_model *field, int s, comparison *out);
+/* The second control: the direct fit of seed number s, made or read back. */
+orw_status minimiser_direct(minimiser_test *test, int s, orw_model *field);
 
 #endif

@@ -15,7 +15,7 @@ typedef struct direct_fit {
 static orw_tensor *direct_loss(void *context, orw_tape *tape, float *gradient, int first, int count, float *report) {
     const direct_fit *fit = context;
     const minimiser_test *test = fit->test;
-    const orw_field field = {test->base.network, fit->values};
+    const orw_field field = {test->base->network, fit->values};
     float *t = orw_tape_scratch(tape, (size_t)count * sizeof *t);
     float *x = orw_tape_scratch(tape, (size_t)count * PLANE * sizeof *x);
     float *target = orw_tape_scratch(tape, (size_t)count * PLANE * sizeof *target);
@@ -35,104 +35,52 @@ static orw_tensor *direct_loss(void *context, orw_tape *tape, float *gradient, i
     return orw_weighted_sum(tape, orw_squared_error(tape, v, goal), NULL);
 }
 
-/* Fits `fit->values`; `config` is that of the runs. */
-static orw_status fit(direct_fit *fit, const orw_config *config) {
-    const minimiser_test *test = fit->test;
-    const orw_comm *comm = test->self->program->comm;
-    size_t P = orw_network_size(test->base.network);
-    int shards = orw_config_int(config, "parallel.shards");
+/* Fits and saves it; the place's configuration is that of the runs. */
+static orw_status fit(minimiser_test *test, const orw_place *place, int seed) {
+    const orw_network *network = test->base->network;
+    size_t P = orw_network_size(network);
+    int shards = orw_config_int(place->config, "parallel.shards");
     /* The target has no noise: a quarter of the batch is plenty. */
     int batch = test->support / 4 % shards ? test->support : test->support / 4;
-    float *gradient = orw_network_values(test->base.network), *sum = malloc((P + ORW_REPORT_SLOTS) * sizeof *sum);
+    ORW_LOCAL(orw_free) float *values = orw_network_values(network), *gradient = orw_network_values(network);
+    ORW_LOCAL(orw_free) float *sum = malloc((P + ORW_REPORT_SLOTS) * sizeof *sum);
+    ORW_LOCAL(orw_engine_destroy) orw_engine *engine = NULL;
+    ORW_LOCAL(orw_optimiser_destroy) orw_optimiser *optimiser = NULL;
     orw_plan plan;
-    orw_engine *engine = NULL;
-    orw_optimiser *optimiser = NULL;
-    orw_status status = gradient && sum ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %zu parameters", P);
-    if (status != ORW_OK) goto done;
-    ORW_TRY(status, minimiser_support(fit->test, fit->seed, test->tau), done);
-    ORW_TRY(status, orw_plan_make(comm, batch, shards, &plan), done);
-    ORW_TRY(status, orw_engine_create(comm, &plan, P, &engine), done);
-    ORW_TRY(status, orw_optimiser_create(P, &optimiser), done);
-    orw_optimiser_configure(optimiser, config, "finetune", test->plan.updates_per_draw);
-    for (fit->update = 0; fit->update < test->plan.updates_per_draw; fit->update++) {
-        ORW_TRY(status, orw_engine_gradient(engine, direct_loss, fit, sum), done);
+    if (!values || !gradient || !sum) return orw_error(ORW_ERR_SYSTEM, "no memory for %zu parameters", P);
+    memcpy(values, test->base->values, P * sizeof *values);
+    ORW_CALL(minimiser_support(test, seed, test->tau));
+    ORW_CALL(orw_plan_make(place->comm, batch, shards, &plan));
+    ORW_CALL(orw_engine_create(place->comm, &plan, P, &engine));
+    ORW_CALL(orw_optimiser_create(P, &optimiser));
+    orw_optimiser_configure(optimiser, place->config, "finetune", test->plan.updates_per_draw);
+    for (direct_fit now = {test, values, seed, 0}; now.update < test->plan.updates_per_draw; now.update++) {
+        ORW_CALL(orw_engine_gradient(engine, direct_loss, &now, sum));
         memcpy(gradient, sum, P * sizeof *sum);
-        ORW_TRY(status, orw_optimiser_step(optimiser, fit->values, gradient), done);
+        ORW_CALL(orw_optimiser_step(optimiser, values, gradient));
     }
-done:
-    orw_optimiser_destroy(&optimiser);
-    orw_engine_destroy(&engine);
-    free(sum);
-    free(gradient);
-    return status;
+    return orw_place_finish(place, "model.h5", network, values);
 }
 
 /* The fit is a model like any other: what is complete in direct/ is read back. */
-static orw_status fit_or_load(minimiser_test *test, const orw_place *place, const orw_config *config, int seed,
-                              comparison *out) {
-    direct_fit now = {.test = test, .seed = seed};
-    orw_network *network = NULL;
+orw_status minimiser_direct(minimiser_test *test, int s, orw_model *field) {
+    ORW_LOCAL(orw_variant_clear) orw_variant variant = {0};
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    ORW_LOCAL(orw_place_clear) orw_place place = {0};
+    theory *self = test->self;
+    const int seed = self->seeds[s];
+    const char *sub = ORW_FORMAT("direct/seed%d", seed);
+    char parents[PARENTS] = "direct fit to v* of alpha 0\n";
     orw_place_state found;
-    char path[ORW_PATH], digest[17], name[32];
-    orw_status status;
-    ORW_TRY(status, orw_place_inspect(place, "model.h5", &found), done);
-    if (found != ORW_PLACE_COMPLETE) {
-        now.values = orw_network_values(test->base.network);
-        status = now.values ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a direct fit");
-        if (status != ORW_OK) goto done;
-        memcpy(now.values, test->base.values, orw_network_size(test->base.network) * sizeof(float));
-        ORW_TRY(status, fit(&now, config), done);
-        ORW_TRY(status, orw_place_finish(place, "model.h5", test->base.network, now.values), done);
-        free(now.values);
-        now.values = NULL;
-    }
-    ORW_TRY(status, orw_place_path(place, "model.h5", path, sizeof path), done);
-    ORW_TRY(status, orw_comm_agree(place->comm, orw_model_load(path, &network, &now.values, digest)), done);
-    snprintf(name, sizeof name, "seed%d", seed);
-    ORW_TRY(status, theory_record_model(test->self, "direct", name, digest), done);
-    status = minimiser_compare(test, now.values, test->tau, 0, seed, out);
-done:
-    orw_network_destroy(&network);
-    free(now.values);
-    return status;
-}
-
-static orw_status fit_directly(minimiser_test *test, int seed, comparison *out) {
-    orw_variant variant = {.config = NULL};
-    orw_dictionary *about = NULL;
-    orw_place place = {0};
-    char sub[64], parents[1024];
-    orw_status status;
-    test->plan.name = "direct";
-    test->plan.tau = test->tau;
-    test->plan.alpha = 0;
-    snprintf(sub, sizeof sub, "direct/seed%d", seed);
-    snprintf(parents, sizeof parents, "direct fit to v* of alpha 0\nbase = %s\nreward = %s\n", test->base.digest,
-             test->plan.reward_text);
-    ORW_TRY(status, theory_variant(test->self, &test->plan, seed, &variant), done);
-    ORW_TRY(status, theory_about(test->self, &about), done);
-    ORW_TRY(status, orw_dictionary_set(about, "run.setting", "direct fit"), done);
-    ORW_TRY(status, orw_dictionary_set(about, "run.seed", "%d", seed), done);
-    ORW_TRY(status, orw_dictionary_set(about, "run.base", "%s", test->base.digest), done);
-    ORW_TRY(status,
-            orw_program_place_of(test->self->program, sub, ORW_STAGES_OF_RUN, parents, variant.config, about, &place),
-            done);
-    status = fit_or_load(test, &place, variant.config, seed, out);
-done:
-    orw_place_clear(&place);
-    orw_dictionary_destroy(&about);
-    orw_variant_clear(&variant);
-    return status;
-}
-
-orw_status minimiser_direct(minimiser_test *test, control_error *found) {
-    double astray[SEEDS_MOST], distance[SEEDS_MOST];
-    for (int s = 0; s < test->self->seed_count; s++) {
-        comparison of;
-        ORW_CALL(fit_directly(test, test->self->seeds[s], &of));
-        astray[s] = of.astray;
-        distance[s] = of.distance;
-    }
-    *found = (control_error){rms_of(astray, test->self->seed_count), rms_of(distance, test->self->seed_count)};
-    return ORW_OK;
+    setting_parents(self, &test->plan, parents);
+    ORW_CALL(theory_variant(self, &test->plan, seed, &variant));
+    ORW_CALL(orw_dictionary_create(&about));
+    ORW_CALL(orw_dictionary_add(about, self->program->about));
+    ORW_CALL(orw_dictionary_set(about, "run.setting", "direct fit"));
+    ORW_CALL(orw_dictionary_set(about, "run.seed", "%d", seed));
+    ORW_CALL(orw_dictionary_set(about, "run.base", "%s", test->base->digest));
+    ORW_CALL(orw_program_place_of(self->program, sub, ORW_STAGES_OF_RUN, parents, variant.config, about, &place));
+    ORW_CALL(orw_place_inspect(&place, "model.h5", &found));
+    if (found != ORW_PLACE_COMPLETE) ORW_CALL(fit(test, &place, seed));
+    return theory_load(self, ORW_FORMAT("%s/model.h5", sub), ORW_FORMAT("direct.seed%d", seed), field);
 }

@@ -1,14 +1,12 @@
 /* minimiser_problem.c - the problem of T3: v* at random points of the paths, and how a field is held against it. */
 #include <gsl/gsl_cblas.h>
 #include <math.h>
-#include <stdlib.h>
 #include <string.h>
 
 #include "minimiser.h"
 
 orw_status minimiser_support(minimiser_test *test, int seed, double tau) {
-    ORW_CALL(theory_draw(test->self, test->base.network, test->base.values, (uint64_t)seed, ORW_PURPOSE_DRAW,
-                         test->support, test->x1));
+    ORW_CALL(theory_draw(test->self, test->base, (uint64_t)seed, ORW_PURPOSE_DRAW, test->support, test->x1));
     const orw_scored support = {.count = test->support, .x = test->x1};
     ORW_CALL(orw_reward_score(test->reward, test->self->tape, &support, test->weight));
     for (int i = 0; i < test->support; i++) test->weight[i] = (float)exp(tau * test->weight[i]);
@@ -56,8 +54,8 @@ static double minimum(const minimiser_test *test, int i, double alpha) {
     return (test->numerator[i] + alpha * test->start[i]) / (test->mass[i / PLANE] + alpha);
 }
 
-static orw_status evaluate(minimiser_test *test, float *values, double *v) {
-    const orw_field field = {test->base.network, values};
+static orw_status evaluate(minimiser_test *test, const orw_model *of, double *v) {
+    const orw_field field = {of->network, of->values};
     orw_tape_begin(test->self->tape, false);
     const orw_tensor *found = orw_field_velocity(&field, test->self->tape, NULL, PROBES, test->t, test->x, NULL);
     ORW_CALL(orw_tape_status(test->self->tape));
@@ -65,31 +63,29 @@ static orw_status evaluate(minimiser_test *test, float *values, double *v) {
     return ORW_OK;
 }
 
-orw_status minimiser_compare(minimiser_test *test, float *values, double tau, double alpha, int seed, comparison *out) {
-    double *v = malloc(NUMBERS * sizeof *v);
-    orw_status status = v ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for the probes");
+orw_status minimiser_compare(minimiser_test *test, const orw_model *field, int s, comparison *out) {
+    const int seed = test->self->seeds[s];
+    double v[NUMBERS], expected = 0, measured = 0, distance = 0;
     /* The direction is that of the weighted problem whatever run is compared. */
-    if (status == ORW_OK) status = minimiser_support(test, seed, test->tau);
-    if (status == ORW_OK) status = evaluate(test, test->base.values, test->start);
-    if (status == ORW_OK) at_probes(test);
-    for (int i = 0; i < NUMBERS && status == ORW_OK; i++) test->direction[i] = minimum(test, i, 0) - test->start[i];
-    if (status == ORW_OK && tau != test->tau) {
-        status = minimiser_support(test, seed, tau);
+    ORW_CALL(minimiser_support(test, seed, test->tau));
+    ORW_CALL(evaluate(test, test->base, test->start));
+    at_probes(test);
+    for (int i = 0; i < NUMBERS; i++) test->direction[i] = minimum(test, i, 0) - test->start[i];
+    if (test->plan.tau != test->tau) {
+        ORW_CALL(minimiser_support(test, seed, test->plan.tau));
         at_probes(test);
     }
-    if (status == ORW_OK) status = evaluate(test, values, v);
-    if (status == ORW_OK) {
-        double square = cblas_ddot(NUMBERS, test->direction, 1, test->direction, 1);
-        *out = (comparison){0};
-        for (int i = 0; i < NUMBERS; i++) {
-            double best = minimum(test, i, alpha);
-            out->expected += (best - test->start[i]) * test->direction[i] / square;
-            out->measured += (v[i] - test->start[i]) * test->direction[i] / square;
-            out->distance += (v[i] - best) * (v[i] - best) / NUMBERS;
-        }
-        out->distance = sqrt(out->distance);
-        out->astray = fabs(out->measured - out->expected);
+    ORW_CALL(evaluate(test, field, v));
+    const double square = cblas_ddot(NUMBERS, test->direction, 1, test->direction, 1);
+    for (int i = 0; i < NUMBERS; i++) {
+        double best = minimum(test, i, test->plan.alpha);
+        expected += (best - test->start[i]) * test->direction[i] / square;
+        measured += (v[i] - test->start[i]) * test->direction[i] / square;
+        distance += (v[i] - best) * (v[i] - best) / NUMBERS;
     }
-    free(v);
-    return status;
+    out->expected[s] = expected;
+    out->measured[s] = measured;
+    out->gap[s] = measured - expected;
+    out->distance[s] = sqrt(distance);
+    return ORW_OK;
 }

@@ -12,6 +12,26 @@ enum {
     PLANE = 2 /* D of the problems in the plane */
 };
 
+/* The tables of results/run.h5; NAME_columns stands in the file that fills it. */
+#define TABLES(_)           _(verdicts) _(points) _(gaussians) _(minimiser) _(bound) _(trade) _(coupling) _(tilts) _(frontier)
+#define TABLE_INDEX(name)   TABLE_##name,
+#define TABLE_COLUMNS(name) extern const orw_column name##_columns[];
+enum { TABLES(TABLE_INDEX) TABLE_COUNT };
+TABLES(TABLE_COLUMNS)
+/* Appends a row, whose values a list of columns has, to a table. */
+#define RECORD(self, name, COLUMNS) orw_table_append((self)->table[TABLE_##name], (const double[]){COLUMNS(ORW_VALUE)})
+
+/* A mixture of Gaussians with a common deviation; deviation 0: a finite support. One component: a Gaussian. */
+typedef struct mixture {
+    const orw_config *config; /* says what its field is like */
+    int components;
+    size_t D;
+    double share[POINTS_MOST], at[POINTS_MOST * PLANE], deviation;
+} mixture;
+/* The distributions that fields are pre-trained on: points.*, theory.mu and theory.sigma, mixture.*. */
+enum { POINTS, GAUSSIAN, MIXTURE, PROBLEMS };
+extern const char *const problem_names[PROBLEMS];
+
 typedef struct theory {
     orw_program *program;
     const orw_config *config; /* the user's; what differs for a run goes into a copy of it */
@@ -19,27 +39,24 @@ typedef struct theory {
     bool checking;         /* first pass: the tests only look at their keys */
     bool speaks;           /* rank 0: prints the rows */
     int seeds[SEEDS_MOST], seed_count;
+    int samples, transported; /* theory.samples, theory.transported */
+    mixture q[PROBLEMS];      /* of those problems that a test has opened */
+    orw_model base[PROBLEMS];
+    float points[POINTS_MOST * PLANE]; /* where those of q[POINTS] lie */
+    float *x, *y;                      /* room for samples, [the larger of both counts, PLANE] each */
+    double *wide;                      /* and for a number of each */
     orw_tape *tape;
-    orw_table *verdicts, *points, *gaussians, *minimiser, *bound, *trade, *coupling, *tilts,
-        *frontier; /* into results/run.h5 */
+    orw_table *table[TABLE_COUNT];
 } theory;
 
 /* ---------------------------------------------------------------- loop.c: bases and fine-tuning runs ------------- */
 
-/* A mixture of Gaussians with a common deviation; deviation 0: a finite support. One component: a Gaussian. */
-typedef struct mixture {
-    const theory *owner;
-    int components;
-    size_t D;
-    double share[POINTS_MOST], at[POINTS_MOST * PLANE], deviation;
-} mixture;
-/* Keys KEY.at and KEY.shares (normalised here). Both lists must be of one length. */
-orw_status mixture_read(const theory *self, const char *key, double deviation, mixture *q);
-/* Keeps points 1..POINTS_MOST; `normals` and `pick` decide. */
+/* q[problem] from its keys, of which lists must be of one length. */
+orw_status mixture_read(theory *self, int problem);
 void mixture_draw(const mixture *q, orw_stream *stream, float *x);
-orw_status theory_about(const theory *self, orw_dictionary **copy);
-/* "KIND.NAME = digest" into the provenance of the results. */
-orw_status theory_record_model(theory *self, const char *kind, const char *name, const char *digest);
+/* The model in a file below the output directory; its digest goes into the provenance of the results, as `key`, unless
+ * that is NULL. Collective. */
+orw_status theory_load(theory *self, const char *file, const char *key, orw_model *model);
 /* The field that is pre-trained on q, in bases/NAME, as `config` says. */
 orw_status theory_base(theory *self, const char *name, const mixture *q, const orw_config *config, orw_model *base);
 
@@ -47,66 +64,94 @@ orw_status theory_base(theory *self, const char *name, const mixture *q, const o
  * behaviour policy each time, which is refreshed at the end. */
 typedef struct setting {
     const char *name;
-    const orw_model *base;
-    orw_rewards reward;
-    char reward_text[512]; /* everything that the reward is made of */
-    const char *method;    /* NULL: orw */
+    int problem;
+    double reward[POINTS_MOST]; /* of each of the points; elsewhere a[D] and c of <a, x> - c |x|^2 / 2 */
+    const char *method;
     double tau, alpha;
     int rounds, draws, updates_per_draw, batch;
     int refresh;             /* updates between refreshes of the behaviour policy; 0: at the end of a round */
     double ema, final_share; /* behaviour.ema; what is left of the rate at the end */
     const char *normalise;
 } setting;
-/* Fills rounds of the theory's schedule (theory.draws ..), alpha 0, weights normalised. */
-void setting_online(const theory *self, const char *name, const orw_model *base, orw_reward *reward, setting *plan);
+/* A round of orw on the theory's schedule (theory.draws ..), alpha 0, weights normalised, without a reward yet. Reads
+ * the problem and, unless self->checking, makes its base. */
+orw_status setting_open(theory *self, int problem, setting *plan);
+orw_status setting_read_rewards(const theory *self, const char *key, setting *plan); /* one for each of the points */
+orw_status setting_reward(const theory *self, const setting *plan, orw_reward **reward);
+/* The lines of an identity that say what its runs are made from, behind those that `text` has. */
+enum { PARENTS = 1024 };
+void setting_parents(const theory *self, const setting *plan, char text[PARENTS]);
 /* ORW_ERR_INPUT where the user has given a key that every run overrides. */
 orw_status theory_check_own(const orw_config *config);
 /* One run of it: the user's configuration with the setting's numbers. */
 orw_status theory_variant(const theory *self, const setting *plan, int seed, orw_variant *variant);
 orw_status theory_run(theory *self, const setting *plan, int seed);
 orw_status theory_run_all(theory *self, const setting *plan, int settings); /* each with every seed */
-/* The policy after `round` rounds of the theory; round 0: the base model's values, copied. */
-orw_status theory_policy(theory *self, const setting *plan, int seed, int round, float **values);
+/* The policy after `round` rounds of the theory, from 1. */
+orw_status theory_policy(theory *self, const setting *plan, int seed, int round, orw_model *policy);
+/* count samples of a run's policy after `round` rounds (0: of its base), into self->x. Collective. */
+orw_status theory_sample(theory *self, const setting *plan, int seed, int round, int count);
 
 /* ---------------------------------------------------------------- measure.c ------------------------------------- */
 
-/* count samples of a policy from the noise that (seed, purpose, round 0) means, the same on every rank. Collective. */
-orw_status theory_draw(theory *self, const orw_network *network, float *values, uint64_t seed, orw_purpose purpose,
-                       int count, float *x);
+/* The noise that policies of this seed are measured on; no run has seen it. */
+static inline uint64_t measuring(int seed) {
+    return 90001 + (uint64_t)seed;
+}
+/* x[count, D]: samples first, first + 1, .. of the noise that (seed, purpose, round) means. */
+void theory_noise(uint64_t seed, orw_purpose purpose, uint32_t round, int first, int count, size_t D, float *x);
+/* count samples of a policy from that noise of round 0, the same on every rank. Collective. */
+orw_status theory_draw(theory *self, const orw_model *policy, uint64_t seed, orw_purpose purpose, int count, float *x);
+/* Of theory.samples samples in self->x: the shares p[] of the points that they are nearest to; */
+void theory_shares(const theory *self, double *p);
+/* mean and variance of <direction, x>, or, on the line, without a direction, of x. */
+typedef struct moments {
+    double mean, variance;
+} moments;
+moments theory_moments(const theory *self, const double *direction);
+/* v[count, PLANE] of a field at time t and x[count, PLANE]. */
+orw_status theory_velocity(theory *self, const orw_model *field, float t, int count, const float *x, float *v);
+
+void normalise(int count, double *p); /* to a sum of 1 */
 /* Mean over seeds and its standard error (0 seeds: NaN; 1 seed: error NaN). */
 double mean_of(const double *x, int count);
 double standard_error(const double *x, int count);
 /* Root of the mean square. */
 double rms_of(const double *x, int count);
+typedef struct estimate {
+    double mean, error;
+} estimate;
+estimate over_seeds(const theory *self, const double *x); /* of x[self->seed_count] */
 
 /* |measured - expected| <= 4 standard errors + allowance. Prints the row. */
 orw_status verdict_equal(theory *self, const char *test, const char *quantity, const char *which, double expected,
-                         double measured, double error, double allowance);
-/* measured <= bound + 4 standard errors. */
+                         estimate measured, double allowance);
+/* measured <= bound; it has no sampling error. */
 orw_status verdict_below(theory *self, const char *test, const char *quantity, const char *which, double bound,
-                         double measured, double error);
+                         double measured);
 /* measured + 4 standard errors < bound. */
 orw_status verdict_surely_below(theory *self, const char *test, const char *quantity, const char *which, double bound,
-                                double measured, double error);
+                                estimate measured);
 /* The table of verdicts: names as ORW_COLUMN takes them, values where measure.c has them. */
 #define VERDICTS(_)                                                                                                    \
-    _(row, "", "number of the verdict; its words are in the provenance, verdict.ROW", (double)self->verdicts->rows)    \
+    _(row, "", "number of the verdict; its words are in the provenance, verdict.ROW", (double)number)                  \
     _(test, "", "1 .. 7: T1 .. T7", test[1] - '0')                                                                     \
     _(expected, "", "the closed form's value; a bound where the words say so", expected)                               \
-    _(measured, "", "mean over seeds", measured)                                                                       \
-    _(standard_error, "", "of the mean over seeds", error)                                                             \
+    _(measured, "", "mean over seeds", measured.mean)                                                                  \
+    _(standard_error, "", "of the mean over seeds", measured.error)                                                    \
     _(allowance, "", "for finite training, from the control", allowance)                                               \
     _(holds, "", "1: |measured - expected| <= 4 standard errors + allowance, or measured <= the bound", holds)         \
     _(seeds, "", "that the mean is over", self->seed_count)
 #define VERDICT_INDEX(name, unit, help, value) VERDICT_##name,
 enum { VERDICTS(VERDICT_INDEX) };
-void verdict_print(const char *test, const char *quantity, const char *which, const double *row);
-/* The heading of the printed rows. */
-void verdict_heading(void);
+/* Print row i of the table verdicts or tilts, with the words that `about` has for it; before the first, a heading. */
+typedef void row_printer(const orw_dictionary *about, long long i, const double *row);
+row_printer verdict_print, tilts_print;
+#define WORDS_KEY(what, i) ORW_FORMAT("%s.%03lld", what, i)
+const char *words_of(const orw_dictionary *about, const char *what, long long i);
 
 /* ---------------------------------------------------------------- results.c ------------------------------------- */
 
-extern const orw_column verdict_columns[];
 /* Are the results complete, of this configuration and of the models that lie there? Then their rows are printed again
  * and *done is set. Collective. */
 orw_status results_replay(theory *self, bool *done);
@@ -120,8 +165,6 @@ orw_status results_write(theory *self);
 extern const orw_option theory_options[];
 #define RESULTS_STAGES "results|" ORW_STAGE_BASE "|" ORW_STAGES_OF_RUN
 extern const orw_option *const theory_option_tables[];
-extern const orw_column points_columns[], gaussians_columns[], minimiser_columns[], bound_columns[], trade_columns[],
-    coupling_columns[], tilts_columns[], frontier_columns[];
 orw_status test_points(theory *self);                          /* T1 */
 orw_status test_gaussians(theory *self);                       /* T2 */
 orw_status test_minimiser(theory *self);                       /* T3 */
@@ -129,23 +172,19 @@ orw_status test_mixture(theory *self, bool bound, bool trade); /* T4, T5 */
 orw_status test_shift(theory *self);                           /* T4, where the bound is tight */
 orw_status test_coupling(theory *self);                        /* T6 */
 orw_status test_tilts(theory *self);                           /* T7 */
-/* Its printed rows: method is one of the words in the provenance, row one of the table. */
-void tilts_heading(void);
-void tilts_print(const char *method, const double *row);
 
-/* transport.c: the two sides of T4 between a field and a reference, for `count` samples from the same noise. */
+/* transport.c: the two sides of T4 between a field and a reference, for samples from the same noise. */
 typedef struct transport {
     double w2_squared; /* exact, between the samples */
     double integral;   /* over t of E |v - v_ref|^2 on the field's flow */
     double lipschitz;  /* sampled Jacobians of v_ref: an estimate from below */
 } transport;
-orw_status transport_measure(theory *self, const orw_network *network, float *values, float *reference, int seed,
-                             int count, transport *found);
+orw_status transport_measure(theory *self, const orw_model *field, const orw_model *reference, int seed,
+                             transport *found);
 
 /* lipschitz.c: a true bound of an MLP's Lipschitz constant in x (natural logarithm), and the largest spectral norm of
  * dv/dx at `count` sampled points, by central differences: an estimate from below. */
-orw_status lipschitz_bound(const orw_network *network, const float *values, double *log_bound);
-orw_status lipschitz_sampled(theory *self, const orw_network *network, float *values, double t, int count,
-                             const float *x, double *largest);
+orw_status lipschitz_bound(const orw_model *field, double *log_bound);
+orw_status lipschitz_sampled(theory *self, const orw_model *field, float t, int count, const float *x, double *largest);
 
 #endif
