@@ -1,7 +1,7 @@
 #!/usr/bin/env perl
 # runs.pl ORW FOLDER - the runs in FOLDER that have a run file, as a table; complete is one that has its final policy, or that was published: its
 # tables stand in the run file's place (scripts/beside-published.sh). What a run is, `ORW export --provenance` tells. On stderr a line for each folder that holds none, and for each run that was made with other settings than the
-# others, beyond what its group sets: no figure could show both. Those moved aside (NAME.replaced-N) and the base model's are passed over.
+# others, beyond what its group sets: no figure could show both. Those moved aside (NAME.replaced-N) and those of base models are passed over.
 use strict;
 use warnings;
 use FindBin;
@@ -32,6 +32,7 @@ for my $name (sort readdir $listing) {
     my $published = !-f "$folder/$name/run.h5" && -f "$folder/$name/provenance.tsv";
     next if $name eq 'base' || $name =~ /\.replaced-[0-9]+\z/ || !(-f "$folder/$name/run.h5" || $published);
     my ($about, $why, $run) = is_folder($name) ? provenance("$folder/$name" . ($published ? '' : '/run.h5')) : (undef, $Orw::Runs::EXPECTED_FOLDER);
+    next if $about && ($about->{'run.setting'} // '') eq 'base';
     $run = run_of($name, @$about{qw(run.setting run.alpha run.seed)}) if $about;
     if ($run) {
         push @runs, { %$run, %{ conditions_of($about) }, called => $about->{'run.name'}, complete => $published || -f "$folder/$name/policy.h5" ? 'yes' : 'no' };

@@ -124,7 +124,8 @@ dataset_of_runs() {
     printf '%s' "${name:-unknown data set}"
 }
 
-# The first evaluation of a run, before any update, is the base model's: mean of a column over runs.
+# The first evaluation of a run, before any update, is the base model's: mean of a column over runs. Of the first setting, where groups have base
+# models or rewards of their own.
 base_level() { # base_level COLUMN
     first_runs | (cd "$data" && awk -v name="$1" "$read_head"'
         { file = "runs/" $0 "/evaluation.tsv"; read_head(file)

@@ -2,12 +2,15 @@
 # the tables).
 # shellcheck shell=bash
 
-# Sample sheets: the base model, and the first seed of each setting.
+# Sample sheets: the base model, those that groups have of their own, and the first seed of each setting.
 finetune_grids() {
-    local alpha name method
+    local alpha name method reference
     draw_grid grid-base "$results/runs/base/samples/final.h5" "Base model - $dataset, profile $profile" \
         "Samples before fine-tuning; reward $(printf '%.3g' "$(base_level reward_mean)")" ""
     for method in $(methods_of_runs); do
+        reference=$(value_of "$data/runs/$(runs_of "$method" | head -n 1)/provenance.tsv" run.reference)
+        [[ ! $reference =~ ^base-[a-z0-9_.-]+$ ]] || draw_grid "grid-$reference" "$results/runs/$reference/samples/final.h5" \
+            "Base model of $method - profile $profile" "Samples before fine-tuning" ""
         for alpha in $(alphas_of "$method"); do
             name=$(runs_of "$method" "$alpha" | head -n 1)
             draw_grid "grid-$([ "$method" = orw ] || printf '%s-' "$method")alpha$alpha" "$results/runs/$name/samples/final.h5" \
@@ -42,6 +45,7 @@ draw_finetune() {
     export_runs classifier_a
     dataset=$(dataset_of_runs)
     reward=$(run_provenance run.reward)
+    ! cut -f 3 "$data/settings.tsv" | grep -q '\(^\| \)reward=' || reward="each setting's own"
     if [ ${#reward} -le 40 ]; then reward="mean reward, $reward"; else reward="mean reward"; fi # the axis has no room for more
     mapfile -t settings < <(settings_of $(methods_of_runs))
     draw_pairs reward_vs_distance "What the reward costs" distance "velocity distance to the base model, mean over elements" \

@@ -41,6 +41,9 @@ extern const orw_option orw_sweep_options[];
 /* In a driver's list: the keys of all methods, of a run and of the sweep. */
 #define ORW_SWEEP_TABLES orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_run_options, orw_sweep_options
 
+/* The driver's work. Where groups set keys of data, models, rewards or measures it is called for each such basis, with
+ * these values in the program's configuration, and its places are kept apart by them; before that once for each with no
+ * stage asked for, to refuse what it would refuse. */
 typedef orw_status (*orw_program_body)(orw_program *program);
 /* NAME CONFIG [--set key=value]... [--out DIR] [--stage S] [--resume] [--allow-change] [--extend] [--strict] [--shared]
  * [--run WHICH] | --list | --complete | --runs | --identities | --help | --markdown | --print-config. Returns the exit
@@ -88,7 +91,8 @@ typedef struct orw_variant {
  * what a run is stands in its provenance, run.*. */
 orw_status orw_variant_make(const orw_config *from, const char *label, const char *method, double alpha, int seed,
                             const char *const *more, orw_variant *variant);
-/* No run at all: the pre-trained model, looked at like the others; name and setting "base". */
+/* No run at all: the pre-trained model, looked at like the others; setting "base", as is its name on the common basis.
+ */
 orw_status orw_variant_base(const orw_config *from, orw_variant *variant);
 /* Is the base model's evaluation the run's first one? Not where it has a solver or a reward of its own. */
 bool orw_variant_starts_alike(const orw_variant *variant);
@@ -125,7 +129,7 @@ orw_status orw_run_base(orw_run_frame *frame);
 orw_status orw_run_sweep(void *frame);
 /* ORW_STOPPED where a signal asked for it: to be called between one result and the next. Collective. */
 orw_status orw_program_go_on(const orw_program *program);
-/* body(context, variant) for every run of every group, or for those that --run names. */
+/* body(context, variant) for every run on the basis at hand, or for those of them that --run names. */
 typedef orw_status (*orw_variant_body)(void *context, const orw_variant *variant);
 orw_status orw_program_sweep(orw_program *program, orw_variant_body body, void *context);
 

@@ -96,6 +96,7 @@ static int64_t planned(const orw_dictionary *texts, const char *folder, bool rou
     char whole[ORW_OUTPUT]; /* the folder may be called "." or "base/" */
     const char *text = orw_dictionary_get(texts, "configuration"), *name = realpath(folder, whole);
     if (name) name = strrchr(name, '/');
+    if (name) *strchrnul(name, '-') = '\0'; /* a model's section, without the keys that a group has set for it */
     const char *section = name && strcmp(name + 1, "base") != 0 ? name + 1 : "pretrain";
     int64_t total = 0;
     if (text) total = rounds ? setting(text, "finetune", "rounds") : setting(text, section, "updates");

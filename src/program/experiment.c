@@ -4,6 +4,8 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "frame.h"
+
 /* ---------------------------------------------------------------- models ---------------------------------------- */
 
 static orw_status make_base(orw_experiment *self) {
@@ -128,7 +130,8 @@ static orw_status run_base(orw_experiment *self) {
 
 orw_status orw_experiment_keep_base(orw_experiment *self) {
     ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
-    const char *path = ORW_FORMAT("%s/runs/base/samples/final.h5", self->program->output);
+    const char *path =
+        ORW_FORMAT("%s/runs/%s/samples/final.h5", self->program->output, REFERENCE_NAME(self->program->config));
     ORW_CALL(orw_samples_read(path, &samples));
     const size_t D = (size_t)samples.height * (size_t)samples.width * (size_t)samples.channels;
     if (D != (size_t)self->host.height * (size_t)self->host.width * (size_t)self->host.channels)

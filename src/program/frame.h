@@ -22,21 +22,57 @@ static inline bool ends_with(const char *text, const char *end) {
 typedef struct orw_member {
     const char *group, *origin; /* "collapse", and where that begins */
     char name[256];             /* in the group: "alpha0.3-seed2" */
+    char path[320];             /* "collapse/alpha0.3-seed2" */
     char keys[2048];            /* what the group sets besides: "orw weight.tau=1000000" */
+    bool chosen;                /* by --run */
     bool translated;            /* its group stands for sweep.* or also.* */
     orw_variant variant;
 } orw_member;
 typedef orw_status (*orw_member_body)(void *context, const orw_member *run);
+/* What --run asks for; "": all. And its next word; false: there is none. */
+const char *orw_groups_wanted(const orw_config *config);
+enum { ORW_WANTED = 320 };
+bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]);
 /* orw_config_alias of [run.GROUP], run.seeds, run.only and sweep.KEY. */
 orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken);
 /* body(context, run) for every run of every group. ORW_ERR_INPUT for a group that is wrong in itself. */
 orw_status orw_groups_each(const orw_config *config, orw_member_body body, void *context);
+/* The same for those that --run names. */
+orw_status orw_groups_chosen(const orw_config *config, orw_member_body body, void *context);
+
+/* ---- basis.c */
+
+/* The program's configuration as file and --set have it, while the driver is at work; else NULL. It stands here because
+ * the layout of orw_program is fixed. */
+extern const orw_config *orw_common;
+/* Does the key decide how a run is made, and nothing that it is made from or measured by? */
+bool orw_is_axis(const orw_option *option);
+/* Does the key, with this value, concern what a run is made from or measured by? */
+bool orw_is_basis_key(const orw_config *config, const char *key, const char *value);
+/* The common configuration with the keys of a run's basis. Caller destroys, after a failure too. */
+orw_status orw_basis_config(const orw_variant *variant, orw_config **config);
+/* Appends "-NAMEVALUE" to the label of a folder. A text or a list is made a word; one that loses much, its end and a
+ * digest. */
+void orw_label_append(char *label, size_t capacity, const char *name, const char *value);
+#define NAME_SIGNS "abcdefghijklmnopqrstuvwxyz0123456789_-"
+enum { ORW_WORD = 64, ORW_BASIS_NAME = sizeof((orw_variant *)0)->name };
+/* `name`: `sub` and the label of those keys that are not the common ones in `config` and reach what lies there. The
+ * macros keep it until the end of the block; the second is that of the base model's evaluation, which all keys reach.
+ */
+char *orw_basis_name(const orw_config *config, const char *sub, const char *stages, char name[ORW_BASIS_NAME]);
+#define BASIS_NAME(config, sub, stages) orw_basis_name(config, sub, stages, (char[ORW_BASIS_NAME]){""})
+#define REFERENCE_NAME(config)          BASIS_NAME(config, "base", ORW_STAGE_EVALUATE)
+/* Where its group sets keys of the basis: run.reference, the folder in runs/ with the evaluation that it starts from,
+ * and, where they reach the base model, run.pretrained, its folder. */
+orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about);
 
 /* ---- selection.c */
 
 /* Before any work: ORW_ERR_INPUT where groups collide, --run names no run, or a key is set that no run reads. */
 orw_status orw_selection_check(const orw_config *config, bool needs_runs);
+/* `body` for each basis of the chosen runs, or for the common one where there are none. Collective. */
+orw_status orw_selection_work(orw_program *program, orw_program_body body);
 orw_status orw_selection_print(const orw_config *config, const char *path); /* --runs */
 orw_status orw_selection_list(orw_program *program, orw_program_body body); /* --list */
 
@@ -64,8 +100,6 @@ orw_status orw_own_write(const orw_program *program, const char *config_path);
 /* ---- run.c */
 
 bool orw_is_method(const char *name);
-/* Does the key decide how a run is made, and nothing that it is made from or measured by? */
-bool orw_is_axis(const orw_option *option);
 
 /* ---- locks.c */
 
@@ -83,6 +117,8 @@ bool orw_program_is_run(const orw_program *program, const orw_place *place);
 
 /* --stage; NULL, "all": the last. ORW_ERR_INPUT for what is none. */
 orw_status orw_program_choose_stage(orw_program *program, const char *stage);
+/* Does --stage ask for rewards? Their checks are due even while no stage is on. */
+bool orw_program_wants_rewards(const orw_program *program);
 /* ORW_ERR_INPUT where a batch cannot be cut into the shards; of those that decide `stages`, NULL: of all. */
 orw_status orw_program_check_batches(const orw_config *config, const char *stages);
 /* ORW_ERR_INTERNAL where a key would count nowhere. */

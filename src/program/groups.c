@@ -4,8 +4,7 @@
 #include "frame.h"
 #include "orw/textfile.h"
 
-enum { MOST_RUNS = 4096, MOST_KEYS = 12, LONGEST_GROUP = 40, LONGEST_LABEL = 120, VALUE = 64, KEY = 64 };
-#define NAME_SIGNS "abcdefghijklmnopqrstuvwxyz0123456789_-"
+enum { MOST_RUNS = 4096, MOST_KEYS = 12, LONGEST_GROUP = 40, LONGEST_LABEL = 120, VALUE = 1024, KEY = 64 };
 
 orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken) {
@@ -49,39 +48,59 @@ typedef struct group {
     list lists[MOST_KEYS + 3]; /* the method, other keys, seed, alpha: the last one changes fastest */
 } group;
 
+/* Where an item of a list ends. Commas between brackets, [16,32], are its own. */
+static const char *end_of(const char *item) {
+    const char *closing = item[strspn(item, " \t")] == '[' ? strchr(item, ']') : NULL;
+    return strchrnul(closing ? closing : item, ',');
+}
+
 /* Makes item i the value at hand. */
 static orw_status take_item(list *of, int i) {
     const char *item = of->line.value;
-    char text[VALUE];
-    while (i-- > 0) item = strchr(item, ',') + 1;
-    item += strspn(item, " \t");
-    if (snprintf(text, VALUE, "%.*s", (int)strcspn(item, ","), item) >= VALUE)
-        return orw_error(ORW_ERR_INPUT, "%s: %s: found '%s...', too long for the name of a run", of->line.origin,
-                         of->line.name, text);
-    strcpy(of->value, orw_text_trim(text));
-    return ORW_OK;
+    while (i-- > 0) item = end_of(item) + 1;
+    char *text = orw_text_trim(ORW_FORMAT("%.*s", (int)(end_of(item) - item), item));
+    if (*text == '[') {
+        if (!ends_with(text, "]"))
+            return orw_error(ORW_ERR_INPUT, "%s: %s: found '%.60s', expected ] at its end", of->line.origin,
+                             of->line.name, text);
+        text[strlen(text) - 1] = '\0';
+        text = orw_text_trim(text + 1);
+    }
+    if (snprintf(of->value, VALUE, "%s", text) < VALUE) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: %s: found '%.60s...', expected fewer than %d characters", of->line.origin,
+                     of->line.name, text, VALUE);
 }
 
 static orw_status check_key(const orw_config *config, const list *of) {
     const char *name = of->line.name, *nearest = orw_config_nearest(config, of->key);
-    const orw_option *option = orw_config_option(config, of->key);
-    if (!option)
+    if (!orw_config_has(config, of->key))
         return orw_error(ORW_ERR_INPUT, "%s: unknown key '%s', the nearest one is '%s'", of->line.origin, name,
                          nearest + (begins_with(nearest, "run.") ? strlen("run.") : 0));
-    const bool own = strcmp(name, of->key) != 0, scenes = orw_config_has(config, "run.adapters");
-    if (own || orw_is_axis(option) || begins_with(name, "solver.") || (scenes && strcmp(name, "reward") == 0))
+    if (orw_choice_of("run|sweep|also|variants", name, strcspn(name, ".")) < 0 &&
+        !orw_is_choice("experiment.name|experiment.driver|experiment.claims", name))
         return ORW_OK;
-    return orw_error(ORW_ERR_INPUT,
-                     "%s: found %s, expected a key of fine-tuning or of the solver: all runs share data, models, "
-                     "reward and measures (set it outside the groups, with another --out)",
-                     of->line.origin, name);
+    return orw_error(
+        ORW_ERR_INPUT,
+        "%s: found %s, which is about the whole experiment or says which runs it has; expected it outside the groups",
+        of->line.origin, name);
+}
+
+/* Does it stand for sweep.* or also.*? */
+static bool is_older(const orw_config_line *line) {
+    return !line->in_file && strcmp(line->origin, "--set") != 0;
 }
 
 /* `scratch` takes the value, to see whether its key does. */
 static orw_status check_value(orw_config *scratch, const list *of, orw_dictionary *seen) {
     const char *origin = of->line.origin, *name = of->line.name;
     ORW_CALL(orw_config_assign(scratch, origin, of->key, of->value));
-    if (!begins_with(of->key, "run.") && (!*of->value || of->value[strspn(of->value, NAME_SIGNS ".")]))
+    const orw_option_type type = orw_config_option(scratch, of->key)->type;
+    const bool unfit = strlen(of->value) >= ORW_WORD || of->value[strspn(of->value, NAME_SIGNS ".")];
+    if (is_older(&of->line) && orw_is_basis_key(scratch, of->key, of->value))
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: found %s, expected a key of fine-tuning or of the solver; a group [run.NAME] takes any",
+                         origin, name);
+    if (!begins_with(of->key, "run.") && (!*of->value || (unfit && (type == ORW_INT || type == ORW_REAL))))
         return orw_error(ORW_ERR_INPUT,
                          "%s: %s: found '%s', expected lower-case letters, digits and . _ - alone, since it "
                          "becomes part of a run's name",
@@ -95,7 +114,7 @@ static orw_status check_value(orw_config *scratch, const list *of, orw_dictionar
 
 static orw_status add_list(orw_config *scratch, const orw_config_line *line, group *to) {
     list *added = &to->lists[to->count++];
-    orw_dictionary *seen = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *seen = NULL;
     *added = (list){.line = *line, .count = 1};
     const bool own = !strchr(line->name, '.') && !orw_config_has(scratch, line->name);
     snprintf(added->key, KEY, "%s%s", own ? "run." : "", line->name);
@@ -103,15 +122,14 @@ static orw_status add_list(orw_config *scratch, const orw_config_line *line, gro
     if (!*line->value)
         return orw_error(ORW_ERR_INPUT, "%s: %s: found nothing, which makes no run at all; expected a value or more",
                          line->origin, line->name);
-    for (const char *c = line->value; *c; c++) added->count += *c == ',';
+    for (const char *end = end_of(line->value); *end; end = end_of(end + 1)) added->count++;
     if (to->runs <= MOST_RUNS) to->runs *= added->count;
-    orw_status status = orw_dictionary_create(&seen);
-    for (int i = 0; i < added->count && status == ORW_OK; i++) {
-        status = take_item(added, i);
-        if (status == ORW_OK) status = check_value(scratch, added, seen);
+    ORW_CALL(orw_dictionary_create(&seen));
+    for (int i = 0; i < added->count; i++) {
+        ORW_CALL(take_item(added, i));
+        ORW_CALL(check_value(scratch, added, seen));
     }
-    orw_dictionary_destroy(&seen);
-    return status;
+    return ORW_OK;
 }
 
 static orw_status read_group(orw_config *groups, const orw_config_line *head, group *found) {
@@ -145,15 +163,17 @@ static orw_status read_group(orw_config *groups, const orw_config_line *head, gr
 /* ---------------------------------------------------------------- its runs -------------------------------------- */
 
 /* The value at hand goes into the label of the run's folder, "-tau3", and into its name in the group unless the file
- * gives it to the whole group. */
-static orw_status name_value(const list *of, const char *method, char label[256], orw_member *run) {
+ * gives it to the whole group. Keys of the basis, which come from many sections, have their full name there. */
+static orw_status name_value(const orw_config *config, const list *of, const char *method, char label[256],
+                             orw_member *run) {
     const char *dot = strchr(of->key, '.'), *owner = orw_method_of_key(of->key), *part = label + strlen(label);
     if (owner && strcmp(owner, method) != 0)
         return orw_error(ORW_ERR_INPUT,
                          "%s: found '%s=%s' for runs of %s, expected runs of %s alone, in a group of their own",
                          of->line.origin, of->key, of->value, method, owner);
     if (strcmp(of->key, "run.adapters") != 0)
-        orw_append(label, 256, "-%s%s", dot ? dot + 1 : "", of->value);
+        orw_label_append(label, 256, dot && !orw_is_basis_key(config, of->key, of->value) ? dot + 1 : of->key,
+                         of->value);
     else if (strcmp(of->value, "true") == 0)
         orw_append(label, 256, "-lora");
     if (strlen(label) > LONGEST_LABEL)
@@ -164,33 +184,67 @@ static orw_status name_value(const list *of, const char *method, char label[256]
     return ORW_OK;
 }
 
+const char *orw_groups_wanted(const orw_config *config) {
+    const orw_config_line *only = orw_config_line_find(config, "run", "only");
+    return only ? only->value : "";
+}
+
+bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]) {
+    *rest += strspn(*rest, ", ");
+    const size_t length = strcspn(*rest, ", ");
+    snprintf(word, ORW_WANTED, "%.*s", (int)length, *rest);
+    *rest += length;
+    return length > 0;
+}
+
+static bool is_chosen(const orw_config *config, const orw_member *run) {
+    char word[ORW_WANTED];
+    for (const char *wanted = orw_groups_wanted(config); orw_groups_next_wanted(&wanted, word);)
+        if (strcmp(word, run->group) == 0 || strcmp(word, run->path) == 0 || strcmp(word, run->variant.name) == 0)
+            return true;
+    return !*orw_groups_wanted(config);
+}
+
+/* The group's value of a key, else the configuration's. */
+static const char *value_of(const orw_config *config, const group *of, const char *key) {
+    for (int i = 0; i < of->count; i++)
+        if (strcmp(of->lists[i].key, key) == 0) return of->lists[i].value;
+    return orw_config_raw(config, key);
+}
+
 static orw_status make_run(const orw_config *config, group *of, int number, orw_member *run) {
     char label[256] = "", texts[MOST_KEYS + 1][KEY + VALUE] = {""};
     const char *overrides[MOST_KEYS + 2] = {texts[0]}, *method = of->lists[0].value;
     const list *seed = &of->lists[of->count - 2], *alpha = seed + 1;
     *run = (orw_member){.group = of->head->section + strlen("run."), .origin = of->head->origin};
-    run->translated = !of->head->in_file && strcmp(run->origin, "--set") != 0;
+    run->translated = is_older(of->head);
     for (int i = of->count - 1; i >= 0; number /= of->lists[i--].count)
         ORW_CALL(take_item(&of->lists[i], number % of->lists[i].count));
     if (of->lists[0].count > 1) orw_append(run->name, sizeof run->name, "%s-", method);
     orw_append(run->keys, sizeof run->keys, "%s", method);
     for (int i = 1; i < of->count - 2; i++) {
-        ORW_CALL(name_value(&of->lists[i], method, label, run));
+        ORW_CALL(name_value(config, &of->lists[i], method, label, run));
         orw_append(texts[i], sizeof *texts, "%s=%s", of->lists[i].key, of->lists[i].value);
         overrides[i] = texts[i];
         /* Adapters learn at a rate of their own; one that the group gives comes later, and wins. */
         if (strcmp(texts[i], "run.adapters=true") == 0 && orw_config_has(config, "lora.rate"))
-            orw_append(texts[0], sizeof *texts, "finetune.rate=%s", orw_config_raw(config, "lora.rate"));
+            orw_append(texts[0], sizeof *texts, "finetune.rate=%s", value_of(config, of, "lora.rate"));
     }
     orw_variant *made = &run->variant;
     ORW_CALL(
         orw_variant_make(config, label, method, atof(alpha->value), atoi(seed->value), overrides + !*texts[0], made));
     orw_append(run->name, sizeof run->name, "%s", made->name + strlen(made->setting) + 1);
+    orw_append(run->path, sizeof run->path, "%s/%s", run->group, run->name);
+    run->chosen = is_chosen(config, run);
     return orw_dictionary_set(made->override, "run.group", "%s", run->group);
 }
 
-static orw_status each_of(const orw_config *config, orw_config *groups, orw_member_body body, void *context) {
+static orw_status each(const orw_config *config, bool all, orw_member_body body, void *context) {
+    ORW_LOCAL(orw_config_destroy) orw_config *groups = NULL;
     const orw_config_line *head;
+    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
+    ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &groups));
+    ORW_CALL(orw_sweep_translate(config, groups));
     for (int i = 0, runs = 0; (head = orw_config_line_at(groups, i)); i++) {
         group one;
         if (*head->name || !begins_with(head->section, "run.")) continue;
@@ -201,7 +255,7 @@ static orw_status each_of(const orw_config *config, orw_config *groups, orw_memb
         for (int number = 0; number < one.runs; number++) {
             orw_member run;
             orw_status status = make_run(config, &one, number, &run);
-            if (status == ORW_OK) status = body(context, &run);
+            if (status == ORW_OK && (all || run.chosen)) status = body(context, &run);
             orw_variant_clear(&run.variant);
             ORW_CALL(status);
         }
@@ -210,11 +264,9 @@ static orw_status each_of(const orw_config *config, orw_config *groups, orw_memb
 }
 
 orw_status orw_groups_each(const orw_config *config, orw_member_body body, void *context) {
-    orw_config *groups = NULL;
-    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
-    ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &groups));
-    orw_status status = orw_sweep_translate(config, groups);
-    if (status == ORW_OK) status = each_of(config, groups, body, context);
-    orw_config_destroy(&groups);
-    return status;
+    return each(config, true, body, context);
+}
+
+orw_status orw_groups_chosen(const orw_config *config, orw_member_body body, void *context) {
+    return each(config, false, body, context);
 }

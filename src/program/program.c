@@ -123,7 +123,7 @@ static void print_help(const orw_program *program, const char *title) {
     printf(
         "  --version         print version and commit and stop\n\n"
         "A section [run.GROUP] makes a run for each combination of its lists: method, alpha, seed (default:\n"
-        "run.seeds, 1,2,3) and any key of fine-tuning or of the solver. --set run.GROUP.KEY=VALUES changes one.\n"
+        "run.seeds, 1,2,3) and any other key by its full name. --set run.GROUP.KEY=VALUES changes one.\n"
         "What is complete in DIR is kept, what was interrupted goes on from its last checkpoint, on any number of "
         "ranks.\n"
         "SIGTERM, SIGUSR1 and Ctrl-C: finish the round (or the update), write a checkpoint, exit with status 75; a "
@@ -201,8 +201,9 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_program_take_output(program) : ORW_OK));
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
+    orw_common = program->config;
     if (found->list) return orw_selection_list(program, body);
-    ORW_CALL(body(program));
+    ORW_CALL(orw_selection_work(program, body));
     const bool one_of_many = program->shared && !program->stage; /* whoever called them all says so */
     const char *part = program->stage ? program->stage : found->run;
     if (!program->only_looks && !one_of_many)
@@ -230,6 +231,7 @@ static int end(orw_program *program, orw_status status) {
         orw_warn("%s: %d of the results there were made by other code", program->output, program->by_other_code);
     orw_program_release(program);
     orw_dictionary_destroy(&program->about);
+    orw_common = NULL;
     orw_config_destroy(&program->config);
     const int exit_status = orw_comm_end(&program->comm, program->incomplete ? ORW_OK : status);
     if (exit_status != 0) return exit_status;

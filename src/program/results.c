@@ -77,6 +77,7 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
                          .context = program};
     if (!has_stages(program, stages))
         return orw_error(ORW_ERR_INTERNAL, "%s: %s has no stages '%s'", sub, program->name, stages);
+    sub = strchr(sub, '/') ? sub : BASIS_NAME(program->config, sub, stages); /* runs/NAME has its label already */
     if (asprintf(&directory, "%s/%s", program->output, sub) >= 0) place->directory = directory;
     place->identity = orw_place_identity(config, stages, parents);
     if (place->directory && place->identity) return ORW_OK;
@@ -131,7 +132,7 @@ orw_status orw_program_seek_interrupted(orw_program *program) {
 }
 
 orw_status orw_program_look_ahead(orw_program *program, orw_status (*runs)(void *context), void *context) {
-    if (!orw_program_stage(program, "rewards") || program->only_looks) return ORW_OK; /* others may make the runs */
+    if (!orw_program_wants_rewards(program) || program->only_looks) return ORW_OK; /* others may make the runs */
     program->looks_ahead = true;
     orw_status status = runs(context);
     program->looks_ahead = false;

@@ -15,14 +15,6 @@ bool orw_is_method(const char *name) {
     return orw_is_choice(&ORW_METHODS(METHOD_CHOICE)[1], name);
 }
 
-bool orw_is_axis(const orw_option *option) {
-    /* Groups of samples are compared within a shard: a run may need another cut than the models it is made from. */
-    if (strcmp(option->key, "parallel.shards") == 0) return true;
-    /* Adapters are laid around the base model once, for all runs. */
-    if (begins_with(option->key, "lora.") || begins_with(option->key, "run.")) return false;
-    return option->stage && orw_option_decides(option, ORW_STAGE_FINETUNE);
-}
-
 static orw_status override(orw_variant *variant, const char *assignment) {
     const char *key = ORW_FORMAT("%.*s", (int)strcspn(assignment, "="), assignment);
     ORW_CALL(orw_config_set(variant->config, assignment));
@@ -63,7 +55,7 @@ orw_status orw_variant_make(const orw_config *from, const char *label, const cha
 
 orw_status orw_variant_base(const orw_config *from, orw_variant *variant) {
     ORW_CALL(begin(from, variant));
-    snprintf(variant->name, sizeof variant->name, "base");
+    orw_basis_name(from, "base", ORW_STAGE_EVALUATE, variant->name);
     snprintf(variant->setting, sizeof variant->setting, "base");
     return ORW_OK;
 }
@@ -83,17 +75,25 @@ void orw_variant_clear(orw_variant *variant) {
 }
 
 /* run.decides, keys with blanks between. Before a key, ! says that the run's group sets it; + that it has another value
- * than runs had before there was such a key. */
+ * than runs had before there was such a key; * that it decides data or a model, which runs on bases of their own cannot
+ * be compared by. */
 static orw_status tell_deciding(const orw_variant *variant, orw_dictionary *about) {
     ORW_LOCAL(orw_free) char *identity = orw_config_identity(variant->config, NULL);
     const orw_option *option;
     if (!identity) return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
     for (int i = 0; (option = orw_config_option_at(variant->config, i)); i++) {
-        if (begins_with(option->key, "run.") || !orw_key_decides_run(variant->config, option->key)) continue;
+        const bool of_basis = orw_dictionary_get(about, "run.reference") &&
+                              !orw_option_decides(option, ORW_STAGES_OF_RUN) &&
+                              (orw_option_decides(option, NULL) || ends_with(option->key, ".init"));
+        if (begins_with(option->key, "run.") || !(of_basis || orw_key_decides_run(variant->config, option->key)))
+            continue;
         const char *line = ORW_FORMAT("\n%s = ", option->key);
         const bool younger = option->stage && begins_with(option->stage, ORW_STAGE_LATER) &&
                              (strstr(identity, line) || begins_with(identity, line + 1));
-        const char *mark = orw_dictionary_get(variant->override, option->key) ? "!" : younger ? "+" : "";
+        const char *mark = orw_dictionary_get(variant->override, option->key) ? "!"
+                           : of_basis                                         ? "*"
+                           : younger                                          ? "+"
+                                                                              : "";
         const char *before = orw_dictionary_get(about, "run.decides");
         ORW_CALL(orw_dictionary_set(about, "run.decides", "%s%s%s%s", before ? before : "", before ? " " : "", mark,
                                     option->key));
@@ -102,6 +102,7 @@ static orw_status tell_deciding(const orw_variant *variant, orw_dictionary *abou
 }
 
 static orw_status describe_variant(const orw_variant *variant, orw_dictionary *about) {
+    ORW_CALL(orw_basis_describe(variant, about));
     ORW_CALL(tell_deciding(variant, about));
     ORW_CALL(orw_dictionary_set(about, "run.name", "%s", variant->name));
     ORW_CALL(orw_dictionary_set(about, "run.setting", "%s", variant->setting));

@@ -4,31 +4,6 @@
 
 #include "frame.h"
 
-enum { NAME = 320 };
-
-/* What --run asks for; "": all. */
-static const char *wanted(const orw_config *config) {
-    const orw_config_line *only = orw_config_line_find(config, "run", "only");
-    return only ? only->value : "";
-}
-
-static bool next_word(const char **list, char word[NAME]) {
-    *list += strspn(*list, ", ");
-    const size_t length = strcspn(*list, ", ");
-    snprintf(word, NAME, "%.*s", (int)length, *list);
-    *list += length;
-    return length > 0;
-}
-
-static bool is_chosen(const orw_config *config, const orw_member *run) {
-    char word[NAME], whole[NAME];
-    snprintf(whole, NAME, "%s/%s", run->group, run->name);
-    for (const char *list = wanted(config); next_word(&list, word);)
-        if (strcmp(word, run->group) == 0 || strcmp(word, whole) == 0 || strcmp(word, run->variant.name) == 0)
-            return true;
-    return !*wanted(config);
-}
-
 /* ---------------------------------------------------------------- checks ---------------------------------------- */
 
 typedef struct census {
@@ -38,34 +13,31 @@ typedef struct census {
 } census;
 
 /* Of what a run overrides, however the values are spelt and in whichever order. */
-static void digest_of(const orw_dictionary *override, char text[NAME]) {
+static unsigned long long digest_of(const orw_dictionary *override) {
     uint64_t sum = 0;
     for (int i = 0; i < orw_dictionary_size(override); i++) {
         const char *key, *value;
         orw_dictionary_at(override, i, &key, &value);
         if (strcmp(key, "run.group") != 0) sum += orw_digest(value, strlen(value), orw_digest(key, strlen(key), 0));
     }
-    snprintf(text, NAME, "%016llx", (unsigned long long)sum);
+    return sum;
 }
 
 static orw_status check_run(void *context, const orw_member *run) {
     const census *seen = context;
-    const char *folder = run->variant.name, *other;
-    char digest[NAME], whole[NAME];
-    digest_of(run->variant.override, digest);
-    snprintf(whole, NAME, "%s/%s", run->group, run->name);
+    const char *folder = run->variant.name, *digest = ORW_FORMAT("%016llx", digest_of(run->variant.override)), *other;
     ORW_CALL(orw_dictionary_set(seen->contents, orw_config_text(run->variant.config, "run.method"), "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->names, run->group, "%s", run->origin));
-    ORW_CALL(orw_dictionary_set(seen->names, whole, "%s", run->origin));
+    ORW_CALL(orw_dictionary_set(seen->names, run->path, "%s", run->origin));
     /* A line of --runs may give its run's seed to groups that it does not choose. */
-    if (orw_config_is_set(seen->config, "sweep.seeds") && !is_chosen(seen->config, run)) return ORW_OK;
+    if (orw_config_is_set(seen->config, "sweep.seeds") && !run->chosen) return ORW_OK;
     if ((other = orw_dictionary_get(seen->contents, digest)))
         return orw_error(ORW_ERR_INPUT,
                          "%s: found the run %s a second time, first at %s; expected every run in one group",
                          run->origin, folder, other);
     if ((other = orw_dictionary_get(seen->names, folder)))
         return orw_error(ORW_ERR_INPUT,
-                         "%s: found two runs named %s, the first at %s, whose keys have one name in two sections; "
+                         "%s: found two runs named %s, the first at %s, whose keys or values are written alike there; "
                          "expected one of them in another --out",
                          run->origin, folder, other);
     ORW_CALL(orw_dictionary_set(seen->names, folder, "%s", run->origin));
@@ -74,9 +46,9 @@ static orw_status check_run(void *context, const orw_member *run) {
 }
 
 static orw_status check_wanted(const char *list, const orw_dictionary *names) {
-    for (char word[NAME]; *list;) {
+    for (char word[ORW_WANTED]; *list;) {
         const char *nearest = "", *name, *origin;
-        if (next_word(&list, word) && orw_dictionary_get(names, word)) continue;
+        if (orw_groups_next_wanted(&list, word) && orw_dictionary_get(names, word)) continue;
         for (int i = 0; i < orw_dictionary_size(names); i++) {
             orw_dictionary_at(names, i, &name, &origin);
             if (i == 0 || orw_edit_distance(word, name) < orw_edit_distance(word, nearest)) nearest = name;
@@ -105,19 +77,16 @@ static orw_status check_unread(const orw_config *config, const orw_dictionary *m
 }
 
 orw_status orw_selection_check(const orw_config *config, bool needs_runs) {
-    census seen = {.config = config};
-    orw_status status = orw_dictionary_create(&seen.names);
-    if (status == ORW_OK) status = orw_dictionary_create(&seen.contents);
-    if (status == ORW_OK) status = orw_groups_each(config, check_run, &seen);
-    if (status == ORW_OK) status = check_unread(config, seen.contents);
-    if (status == ORW_OK && needs_runs && orw_config_has(config, "sweep.seeds") && !orw_dictionary_size(seen.names))
-        status =
-            orw_error(ORW_ERR_INPUT,
-                      "found no run at all; expected a group [run.NAME] with a method and a seed, or --stage rewards");
-    if (status == ORW_OK) status = check_wanted(wanted(config), seen.names);
-    orw_dictionary_destroy(&seen.names);
-    orw_dictionary_destroy(&seen.contents);
-    return status;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *names = NULL, *contents = NULL;
+    ORW_CALL(orw_dictionary_create(&names));
+    ORW_CALL(orw_dictionary_create(&contents));
+    ORW_CALL(orw_groups_each(config, check_run, &(census){config, names, contents}));
+    ORW_CALL(check_unread(config, contents));
+    if (needs_runs && orw_config_has(config, "sweep.seeds") && !orw_dictionary_size(names))
+        return orw_error(
+            ORW_ERR_INPUT,
+            "found no run at all; expected a group [run.NAME] with a method and a seed, or --stage rewards");
+    return check_wanted(orw_groups_wanted(config), names);
 }
 
 /* ---------------------------------------------------------------- made ------------------------------------------ */
@@ -132,36 +101,86 @@ typedef struct sweeping {
     void *context;
 } sweeping;
 
-static orw_status hand_over(void *context, const orw_member *run) {
-    const sweeping *now = context;
-    orw_program *program = now->program;
-    if (!is_chosen(program->config, run)) return ORW_OK;
-    ORW_CALL(orw_program_go_on(program));
-    const orw_status status = now->body(now->context, &run->variant);
-    if (!complete) return program->looks_ahead && !orw_is_method(run->group) ? orw_blame(run->origin, status) : status;
-    if (status == ORW_OK) return orw_dictionary_set(complete, run->variant.name, "yes");
-    if (!program->incomplete) return status;
+/* While runs are listed, what is not complete ends nothing. */
+static orw_status pass_incomplete(orw_program *program, orw_status status) {
+    if (!complete || !program->incomplete) return status;
     program->incomplete = false;
     return ORW_OK;
 }
 
+/* Runs on another basis have their turn with it. */
+static orw_status hand_over(void *context, const orw_member *run) {
+    const sweeping *now = context;
+    orw_program *program = now->program;
+    if (strcmp(REFERENCE_NAME(run->variant.config), REFERENCE_NAME(program->config)) != 0) return ORW_OK;
+    ORW_CALL(orw_program_go_on(program));
+    const orw_status status = now->body(now->context, &run->variant);
+    if (!complete) return program->looks_ahead && !orw_is_method(run->group) ? orw_blame(run->origin, status) : status;
+    return status == ORW_OK ? orw_dictionary_set(complete, run->variant.name, "yes") : pass_incomplete(program, status);
+}
+
 orw_status orw_program_sweep(orw_program *program, orw_variant_body body, void *context) {
-    return orw_groups_each(program->config, hand_over, &(sweeping){program, body, context});
+    return orw_groups_chosen(orw_common ? orw_common : program->config, hand_over, &(sweeping){program, body, context});
+}
+
+/* The driver at work on each basis in turn. */
+typedef struct tour {
+    orw_program *program;
+    orw_program_body body; /* NULL: the bases are only counted */
+    orw_dictionary *seen;  /* their names */
+} tour;
+
+static orw_status work_on(const orw_variant *variant, orw_program *program, orw_program_body body) {
+    ORW_LOCAL(orw_config_destroy) orw_config *config = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    const orw_program before = *program;
+    ORW_CALL(orw_basis_config(variant, &config));
+    ORW_CALL(orw_program_check_batches(config, NULL));
+    ORW_CALL(orw_metrics_check(config));
+    ORW_CALL(orw_dictionary_create(&about));
+    ORW_CALL(orw_dictionary_add(about, program->about));
+    program->config = config;
+    program->about = about;
+    const orw_status status = body(program);
+    program->config = before.config;
+    program->about = before.about;
+    return pass_incomplete(program, status);
+}
+
+static orw_status visit(void *context, const orw_member *run) {
+    const tour *now = context;
+    const char *name = REFERENCE_NAME(run->variant.config);
+    if (orw_dictionary_get(now->seen, name)) return ORW_OK;
+    ORW_CALL(orw_dictionary_set(now->seen, name, "yes"));
+    const orw_status status = now->body ? work_on(&run->variant, now->program, now->body) : ORW_OK;
+    const bool checks = now->program->last_stage < 0;
+    return checks && !begins_with(orw_error_text(), run->origin) ? orw_blame(run->origin, status) : status;
+}
+
+static orw_status go_round(orw_program *program, orw_program_body body, orw_dictionary *seen) {
+    orw_dictionary_clear(seen);
+    return orw_groups_chosen(orw_common, visit, &(tour){program, body, seen});
+}
+
+orw_status orw_selection_work(orw_program *program, orw_program_body body) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *seen = NULL;
+    const int last_stage = program->last_stage;
+    ORW_CALL(orw_dictionary_create(&seen));
+    ORW_CALL(go_round(program, NULL, seen));
+    if (orw_dictionary_size(seen) == (orw_dictionary_get(seen, "base") ? 1 : 0)) return body(program);
+    /* First without any stage, where a driver only looks ahead: what the last basis refuses, it refuses now. */
+    program->last_stage = -1;
+    if (!program->only_looks) ORW_CALL(go_round(program, body, seen));
+    program->last_stage = last_stage;
+    return go_round(program, body, seen);
 }
 
 /* ---------------------------------------------------------------- printed --------------------------------------- */
 
-typedef struct printing {
-    const orw_config *config;
-    bool shipped;
-} printing;
-
 /* Scripts that are older than groups expect --set options, of sweep.* and of the profiles that come with the suite. */
-static orw_status print_options(void *context, const orw_member *run) {
-    const printing *of = context;
+static orw_status print_options(void *shipped, const orw_member *run) {
     const orw_config *own = run->variant.config;
-    if (!is_chosen(of->config, run)) return ORW_OK;
-    if (!of->shipped && !run->translated) {
+    if (!*(bool *)shipped && !run->translated) {
         printf("--run %s/%s\n", run->group, run->name);
         return ORW_OK;
     }
@@ -173,9 +192,9 @@ static orw_status print_options(void *context, const orw_member *run) {
 
 orw_status orw_selection_print(const orw_config *config, const char *path) {
     char file[ORW_PATH], home[ORW_PATH + 16];
-    const bool shipped = path && realpath(path, file) && realpath(orw_source_directory(), home) &&
-                         begins_with(file, strcat(home, "/experiments/"));
-    return orw_groups_each(config, print_options, &(printing){config, shipped});
+    bool shipped = path && realpath(path, file) && realpath(orw_source_directory(), home) &&
+                   begins_with(file, strcat(home, "/experiments/"));
+    return orw_groups_chosen(config, print_options, &shipped);
 }
 
 typedef struct table {
@@ -187,7 +206,6 @@ typedef struct table {
 static orw_status measure_row(void *context, const orw_member *run) {
     table *of = context;
     const char *const cells[] = {run->group, run->name, run->variant.name};
-    if (!is_chosen(of->program->config, run)) return ORW_OK;
     for (int i = 0; i < 3; i++)
         if ((int)strlen(cells[i]) > of->widths[i]) of->widths[i] = (int)strlen(cells[i]);
     of->has_results |= orw_run_has(of->program, run->variant.name, "policy.h5");
@@ -206,21 +224,20 @@ static orw_status print_row(void *context, const orw_member *run) {
                         : orw_run_has(of->program, folder, "policy.h5") ? "stale"
                         : orw_run_is_interrupted(of->program, folder)   ? "interrupted"
                                                                         : "missing";
-    if (is_chosen(of->program->config, run))
-        print_cells(of->widths, (const char *[]){run->group, run->name, state, folder, run->keys});
+    print_cells(of->widths, (const char *[]){run->group, run->name, state, folder, run->keys});
     return ORW_OK;
 }
 
 /* Only the driver knows whether a run's data and models are those asked for: it looks as for --complete. */
 orw_status orw_selection_list(orw_program *program, orw_program_body body) {
     table all = {program, {5, 4, 6}, false};
-    ORW_CALL(orw_groups_each(program->config, measure_row, &all));
+    ORW_CALL(orw_groups_chosen(program->config, measure_row, &all));
     ORW_CALL(orw_dictionary_create(&complete));
     orw_log_set(ORW_QUIET);
-    orw_status status = all.has_results ? body(program) : ORW_OK;
+    orw_status status = all.has_results ? orw_selection_work(program, body) : ORW_OK;
     if (status == ORW_OK || program->incomplete) {
         print_cells(all.widths, (const char *[]){"group", "name", "state", "folder", "method and keys"});
-        status = orw_groups_each(program->config, print_row, &all);
+        status = orw_groups_chosen(program->config, print_row, &all);
     }
     program->incomplete = false;
     orw_dictionary_destroy(&complete);

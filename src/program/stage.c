@@ -15,6 +15,10 @@ bool orw_program_stage(const orw_program *program, const char *stage) {
     return stage_number(stage) >= 0 && stage_number(stage) <= program->last_stage;
 }
 
+bool orw_program_wants_rewards(const orw_program *program) {
+    return stage_number(program->stage) >= stage_number("rewards");
+}
+
 orw_status orw_program_go_on(const orw_program *program) {
     bool stop;
     ORW_CALL(orw_comm_asked(program->comm, &stop));
@@ -37,7 +41,7 @@ orw_status orw_program_check_batches(const orw_config *config, const char *stage
 }
 
 orw_status orw_program_check_rewards(orw_program *program, const orw_reward_host *host) {
-    const bool mine = orw_program_stage(program, "rewards") && orw_comm_rank(program->comm) == 0;
+    const bool mine = orw_program_wants_rewards(program) && orw_comm_rank(program->comm) == 0;
     const orw_status status = mine ? orw_rewards_check(host, !program->only_looks) : ORW_OK;
     ORW_CALL(orw_comm_agree(program->comm, status));
     if (orw_program_stage(program, "rewards") && !program->only_looks) ORW_CALL(orw_rewards_share(program->comm, host));

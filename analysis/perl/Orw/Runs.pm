@@ -52,6 +52,7 @@ sub setting_of {
     for my $pair (@pairs) {
         my ($key, $name) = $pair->[0] =~ /\Arun\.([a-z0-9_]+\.([a-z0-9_]+))\z/ or next;
         my $value = as_word($pair->[1]);
+        $name = $key if $about{'run.reference'}; # pretrain.rate is not the rate
         push @keys, { key => $key, name => $name, value => $value, label => "$name$value" };
     }
     push @keys, { key => 'adapters', name => 'adapters', value => 'true', label => 'lora' } if ($about{'run.adapters'} // '') eq 'true';
@@ -64,17 +65,18 @@ sub setting_of {
 my $DECIDES = qr/(?:reward\z|(?:reward|advantage|prompts|finetune|weight|behaviour|solver|sampler|evaluate|data|sprites|scenes|base|model|pretrain|lora|sd3|classifier_a|quality|parallel)\.)/;
 my $MEASURED = qr/(?:evaluate\.(?:metrics|rewards|trajectory)|prompts\.others(?:_samples)?|reward\.timeout|data\.directory|(?:model|pretrain|classifier_a)\.log)\z/;
 
-# KEY => mark, of the keys that decide a run: ! where its group sets the key, + where older runs had another value, without such a key.
+# KEY => mark, of the keys that decide a run: ! where its group sets the key, + where older runs had another value, without such a key; * where
+# it decides data or a model, and the run has some of its own.
 sub deciding {
     my ($about, $values) = @_;
-    return map { reverse /\A([!+]?)(.*)/ } split ' ', $about->{'run.decides'} if defined $about->{'run.decides'};
+    return map { reverse /\A([!+*]?)(.*)/ } split ' ', $about->{'run.decides'} if defined $about->{'run.decides'};
     my %sections = map { $_ => 1 } $about->{'run.method'} // (), ($values->{reward} // '') =~ /\b[a-z]\w*/g;
     my %marks = map { $_ => defined $about->{"run.$_"} ? '!' : '' } grep { /\A$DECIDES/ && !/\A$MEASURED/ || /\A(\w+)\./ && $sections{$1} } keys %$values;
     $marks{reward} = has_own_reward($about) ? '!' : '' if defined $values->{reward};
     return %marks;
 }
 
-# ({ KEY => value }, { KEY => mark }) of those keys, by a run's provenance.
+# ({ KEY => value }, { KEY => mark }) of those keys, by a run's provenance, and the values of all keys.
 sub settings_of {
     my ($about) = @_;
     my ($section, %values) = ('');
@@ -83,7 +85,7 @@ sub settings_of {
         elsif (/^([\w.]+)\s*=\s*(.*)/) { $values{"$section$1"} = $2 }
     }
     my %marks = deciding($about, \%values);
-    return ({ map { $_ => $values{$_} // '' } keys %marks }, \%marks);
+    return ({ map { $_ => $values{$_} // '' } keys %marks }, \%marks, \%values);
 }
 
 # Of a run's changes ("at round 12: finetune.rate = 1, now 2; ..", a line each) those that decide how it ends: it is no repetition of a run that
@@ -103,16 +105,19 @@ sub changes_of {
 
 # What has to be equal among the runs of a figure, { conditions => { NAME => value }, younger => [KEY] }: deciding keys, data, the models that a run
 # is made from. What its group sets is an axis of the figure: that, and what few methods read, has to be equal within its setting alone.
+# So have the data, models and rewards that its group's keys reach; { of_models => [KEY] } are then compared in their place, by { values }.
 sub conditions_of {
     my ($about) = @_;
-    my ($of, $marks) = settings_of($about);
+    my ($of, $marks, $values) = settings_of($about);
     $of->{'changes under way'} = changes_of($about->{changes}, $of);
     $of->{'data.train'} = $about->{'data.train'} if defined $about->{'data.train'};
     my %parents = ($about->{'run.from'} // '') =~ /^(\w+) = (.*)/mg; # evaluate.rewards, with its dot, is only watched
     $of->{"its $_"} = $parents{$_} for keys %parents;
-    my @own = grep { ($marks->{s/\Aits //r} // '') eq '!' || /\A(?:sampler|advantage)\./ } keys %$of;
+    my $reached = sub { /\A(?:data\.train|its (?:data|test|base))\z/ ? $about->{'run.pretrained'} : /\Aits / && $about->{'run.reference'} };
+    my @own = grep { ($marks->{s/\Aits //r} // '') eq '!' || /\A(?:sampler|advantage)\./ || $reached->() } keys %$of;
     $of->{"$_|" . ($about->{'run.setting'} // '')} = delete $of->{$_} for @own;
-    return { conditions => $of, younger => [ grep { $marks->{$_} eq '+' } keys %$marks ] };
+    my ($younger, $of_models) = map { my $mark = $_; [ grep { $marks->{$_} eq $mark } keys %$marks ] } qw(+ *);
+    return { conditions => $of, younger => $younger, of_models => $of_models, values => $values };
 }
 
 sub conflicts {
@@ -125,9 +130,11 @@ sub conflicts {
 sub odd_ones {
     my ($base, @runs) = @_;
     my %younger = map { $_ => 1 } map { @{ $_->{younger} } } @runs;
+    my %of_models = map { $_ => 1 } map { @{ $_->{of_models} } } @runs;
     my (%alike, @kinds, @families);
     for my $run (@runs) {
         my $of = $run->{conditions};
+        $of->{$_} //= $run->{values}{$_} for grep { defined $run->{values}{$_} && !exists $of->{"$_|$run->{method}"} } keys %of_models;
         $of->{$_} //= 'as before' for grep { !exists $of->{"$_|$run->{method}"} } keys %younger;
         my $kind = $alike{ join "\n", map { "$_=$of->{$_}" } sort keys %$of } //= [];
         push @kinds, $kind unless @$kind;

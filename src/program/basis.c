@@ -1,0 +1,88 @@
+/* basis.c - the basis of a run: its data, models, rewards and measures. Where groups set keys of these, the driver
+ * works once for each basis, on a configuration that has its values. What such a key reaches lies in a place of its
+ * own, base-pretrain.updates100 beside base; all else is shared. Names only keep results apart: whether one is fresh,
+ * its identity says. */
+#include <ctype.h>
+
+#include "frame.h"
+
+const orw_config *orw_common;
+
+bool orw_is_axis(const orw_option *option) {
+    /* Groups of samples are compared within a shard: a run may need another cut than the models it is made from. */
+    if (strcmp(option->key, "parallel.shards") == 0) return true;
+    /* Adapters are laid around the base model once, for all runs on a basis. */
+    if (begins_with(option->key, "lora.") || begins_with(option->key, "run.")) return false;
+    return option->stage && orw_option_decides(option, ORW_STAGE_FINETUNE);
+}
+
+bool orw_is_basis_key(const orw_config *config, const char *key, const char *value) {
+    if (begins_with(key, "run.") || begins_with(key, "solver.") || orw_is_axis(orw_config_option(config, key)))
+        return false;
+    /* Scenes are measured by all their readers, so a run may take any of them for its reward. */
+    const bool scenes = orw_config_has(config, "run.adapters");
+    return !(scenes && strcmp(key, "reward") == 0 && orw_is_choice("alignment|detection|preference", value));
+}
+
+/* Can the key change what lies in `sub` and depends on `stages`? Everything is made from the data, and an evaluation
+ * from all models. Keys that name files decide no stage: what is in the files counts. */
+static bool reaches(const orw_option *option, const char *sub, const char *stages) {
+    if (strstr(stages, ORW_STAGE_EVALUATE) || orw_option_decides(option, ORW_STAGE_DATA)) return true;
+    if (orw_option_decides(option, NULL)) return orw_option_decides(option, stages);
+    if (ends_with(option->key, ".init")) return strcmp(option->key, ORW_FORMAT("%s.init", sub)) == 0;
+    return strcmp(option->key, "pretrain.start") == 0 ? strcmp(sub, "base") == 0 : option->type == ORW_TEXT;
+}
+
+void orw_label_append(char *label, size_t capacity, const char *name, const char *value) {
+    enum { END = 24 };
+    const size_t length = strlen(value);
+    const bool whole = length < ORW_WORD && !value[strspn(value, NAME_SIGNS ". ,:/+")];
+    char *word = ORW_FORMAT("%s", whole || length < END ? value : value + length - END);
+    for (char *c = word; *c; c++) {
+        *c = (char)tolower((unsigned char)*c);
+        if (!strchr(NAME_SIGNS ".", *c) || (*c == '-' && (!c[1] || c[1] == '-'))) *c = '_';
+    }
+    orw_append(label, capacity, "-%s%s", strcmp(name, "reward") == 0 && isalpha((unsigned char)*word) ? "" : name,
+               word);
+    if (!whole) orw_append(label, capacity, "_%06x", (unsigned)(orw_digest(value, length, 0) & 0xffffff));
+}
+
+char *orw_basis_name(const orw_config *config, const char *sub, const char *stages, char name[ORW_BASIS_NAME]) {
+    const orw_option *option;
+    snprintf(name, ORW_BASIS_NAME, "%s", sub);
+    for (int i = 0; orw_common && (option = orw_config_option_at(config, i)); i++) {
+        const char *key = option->key, *value = orw_config_raw(config, key);
+        if (strcmp(value, orw_config_raw(orw_common, key)) != 0 && orw_is_basis_key(config, key, value) &&
+            reaches(option, sub, stages))
+            orw_label_append(name, ORW_BASIS_NAME, key, value);
+    }
+    return name;
+}
+
+/* Is it a key of the basis that the run's group sets? */
+static bool is_own(const orw_variant *variant, const orw_option *option) {
+    const char *value = orw_dictionary_get(variant->override, option->key);
+    return value && orw_is_basis_key(variant->config, option->key, value);
+}
+
+orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about) {
+    const orw_option *option;
+    for (int i = 0; (option = orw_config_option_at(variant->config, i)); i++) {
+        if (!is_own(variant, option)) continue;
+        ORW_CALL(orw_dictionary_set(about, "run.reference", "%s", REFERENCE_NAME(variant->config)));
+        if (reaches(option, "base", ORW_STAGE_BASE))
+            ORW_CALL(
+                orw_dictionary_set(about, "run.pretrained", "%s", BASIS_NAME(variant->config, "base", ORW_STAGE_BASE)));
+    }
+    return ORW_OK;
+}
+
+orw_status orw_basis_config(const orw_variant *variant, orw_config **config) {
+    const orw_option *option;
+    ORW_CALL(orw_config_derive(orw_common, (const char *const[]){NULL}, config));
+    for (int i = 0; (option = orw_config_option_at(*config, i)); i++)
+        if (is_own(variant, option))
+            ORW_CALL(orw_config_set(*config,
+                                    ORW_FORMAT("%s=%s", option->key, orw_config_raw(variant->config, option->key))));
+    return ORW_OK;
+}
