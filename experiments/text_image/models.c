@@ -6,36 +6,13 @@
 
 #include "text_image.h"
 
-/* What would be refused after hours is refused now. */
-static orw_status check_early(experiment *self) {
-    const orw_config *config = self->program->config;
-    orw_method method;
-    char name[64];
-    const char *path = orw_config_text(config, "prompts.file");
-    int seen = orw_config_int(config, "prompts.seen"), held_out = orw_config_int(config, "prompts.held_out");
-    int candidates = orw_config_int(config, "prompts.candidates"), batch = orw_config_int(config, "finetune.batch");
-    if (*path) {
-        ORW_CALL(read_prompts(self, path));
-        seen = self->chosen.seen;
-        held_out = self->chosen.count - seen;
-    } else {
-        int most = self->scenes.held_out_count < candidates ? self->scenes.held_out_count : candidates;
-        ORW_CALL(check_prompt_counts(self, candidates, most));
-    }
-    if (seen + held_out == 0) return orw_error(ORW_ERR_INPUT, "prompts: none chosen, expected at least one");
-    for (int m = 0; m < orw_config_words(config, "variants.methods", m, name, sizeof name); m++) {
-        ORW_CALL(orw_method_make(name, 0, config, &method));
-        orw_method_clear(&method);
-    }
-    bool by_prompt = strcmp(orw_config_text(config, "weight.normalise"), "prompt") == 0;
-    if (batch < (seen + held_out) * (by_prompt ? 2 : 1))
-        return orw_error(ORW_ERR_INPUT, "finetune.batch: found %d, expected at least %s for each of %d prompts", batch,
-                         by_prompt ? "two images (weight.normalise = prompt)" : "one image", seen + held_out);
-    return check_prompt_samples(self);
-}
-
 orw_status open_scenes(experiment *self) {
     const orw_config *config = self->program->config;
+    char name[64];
+    for (int m = 0; m < orw_config_words(config, "variants.methods", m, name, sizeof name); m++) {
+        ORW_LOCAL(orw_method_clear) orw_method method = {0};
+        ORW_CALL(orw_method_make(name, 0, config, &method));
+    }
     ORW_CALL(orw_sprites_load(orw_config_text(config, "data.directory"), &self->sprites));
     ORW_CALL(orw_scene_configure(config, self->sprites, &self->scenes, &self->held_out));
     if (self->scenes.objects != 2 || (self->scenes.cubes > 0 && !orw_scene_of_cubes(&self->scenes)))
@@ -49,7 +26,6 @@ orw_status open_scenes(experiment *self) {
                          "scenes.nouns: found %d, expected at least 3: readers learn from a third, wrong one",
                          self->scenes.nouns);
     ORW_CALL(orw_scene_check(self->sprites, &self->scenes));
-    ORW_CALL(check_early(self));
     if (orw_scene_of_cubes(&self->scenes)) {
         snprintf(self->data, sizeof self->data, "objects = cubes\n");
         return orw_dictionary_set(self->program->about, "data.train", "scenes of coloured cubes");
@@ -85,22 +61,18 @@ static orw_status describe(const void *context, orw_dictionary *description) {
 /* Which triples a given base model never saw stands in its identity: prompts of others are not held out. */
 static orw_status check_held_out(const orw_config *config) {
     static const char *const keys[] = {"scenes.held_out", "scenes.held_out_seed"};
-    orw_dictionary *about = NULL;
-    char line[64];
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     if (!orw_model_is_given(config, "base.init")) return ORW_OK;
     ORW_CALL(orw_dictionary_create(&about));
-    orw_status status = orw_given_about(config, "base.init", about);
-    const char *identity = status == ORW_OK ? orw_dictionary_get(about, "identity") : NULL;
-    for (int k = 0; k < 2 && status == ORW_OK && identity && strstr(identity, keys[0]); k++) {
-        snprintf(line, sizeof line, "%s = %d\n", keys[k], orw_config_int(config, keys[k]));
-        if (!strstr(identity, line))
-            status = orw_error(ORW_ERR_INPUT,
-                               "%s: found %d, but the model of base.init was taught with another, and has seen what "
-                               "would be held out; expected the same, or base.init = none",
-                               keys[k], orw_config_int(config, keys[k]));
-    }
-    orw_dictionary_destroy(&about);
-    return status;
+    ORW_CALL(orw_given_about(config, "base.init", about));
+    const char *identity = orw_dictionary_get(about, "identity");
+    for (int k = 0; k < 2 && identity && strstr(identity, keys[0]); k++)
+        if (!strstr(identity, ORW_FORMAT("%s = %d\n", keys[k], orw_config_int(config, keys[k]))))
+            return orw_error(ORW_ERR_INPUT,
+                             "%s: found %d, but the model of base.init was taught with another, and has seen what "
+                             "would be held out; expected the same, or base.init = none",
+                             keys[k], orw_config_int(config, keys[k]));
+    return ORW_OK;
 }
 
 orw_status make_base(experiment *self) {
@@ -111,12 +83,10 @@ orw_status make_base(experiment *self) {
                                      .condition_width = ORW_CAPTION_TOKENS,
                                      .draw = draw_scene,
                                      .describe = describe};
-    orw_place place;
+    ORW_LOCAL(orw_place_clear) orw_place place = {0};
     ORW_CALL(check_held_out(self->program->config));
     ORW_CALL(orw_program_place(self->program, "base", ORW_STAGE_BASE, self->data, &place));
-    orw_status status = orw_pretrain_generator(&place, &generator, &self->base);
-    orw_place_clear(&place);
-    return status;
+    return orw_pretrain_generator(&place, &generator, &self->base);
 }
 
 orw_status make_adapted(experiment *self) {
@@ -132,38 +102,37 @@ orw_status make_adapted(experiment *self) {
 
 /* ---------------------------------------------------------------- readers --------------------------------------- */
 
-/* Readers learn from all triples and true captions: of the scenes only the looks count. */
-static orw_status make_reader(experiment *self, const char *section, orw_model *model) {
-    const orw_scene_data data = {self->sprites, &self->scenes};
-    orw_place place;
-    orw_status status;
-    ORW_CALL(orw_program_place(self->program, section, section, self->data, &place));
-    if (strcmp(section, "dual_encoder") == 0)
-        status = orw_train_dual_encoder(&place, &data, model);
-    else if (strcmp(section, "preference") == 0)
-        status = orw_train_preference(&place, &data, model);
-    else
-        status = orw_train_detector(&place, section, &data, model);
-    orw_place_clear(&place);
-    return status;
-}
+/* Roles of the readers, in their order, and their sections of the configuration. */
+static const char *const roles[] = {
+    [ALIGNMENT] = "dual_encoder", [DETECTION] = "detector", [PREFERENCE] = "preference", [REWARDS] = NULL};
 
+/* Readers, and last the judge, learn from all triples and true captions: of the scenes only the looks count. */
 static orw_status train_readers(experiment *self) {
-    orw_model *reader = self->reader;
-    ORW_CALL(make_reader(self, "dual_encoder", &reader[ALIGNMENT]));
-    ORW_CALL(make_reader(self, "detector", &reader[DETECTION]));
-    ORW_CALL(make_reader(self, "preference", &reader[PREFERENCE]));
-    return make_reader(self, "judge", &self->judge);
+    const orw_scene_data data = {self->sprites, &self->scenes};
+    for (int r = 0; r <= REWARDS; r++) {
+        ORW_LOCAL(orw_place_clear) orw_place place = {0};
+        const char *section = r < REWARDS ? roles[r] : "judge";
+        orw_model *model = r < REWARDS ? &self->reader[r] : &self->judge;
+        ORW_CALL(orw_program_place(self->program, section, section, self->data, &place));
+        ORW_CALL(r == ALIGNMENT    ? orw_train_dual_encoder(&place, &data, model)
+                 : r == PREFERENCE ? orw_train_preference(&place, &data, model)
+                                   : orw_train_detector(&place, section, &data, model));
+    }
+    return ORW_OK;
 }
 
-orw_status check_models(void *context) {
-    experiment *self = context;
-    orw_status status = make_base(self);
-    if (status == ORW_OK) status = train_readers(self);
-    orw_model_clear(&self->base);
+static void clear_models(experiment *self) {
     for (int r = 0; r < REWARDS; r++) orw_model_clear(&self->reader[r]);
     orw_model_clear(&self->judge);
-    return status;
+    orw_model_clear(&self->adapted);
+    orw_model_clear(&self->base);
+}
+
+orw_status check_models(void *self) {
+    ORW_CALL(make_base(self));
+    ORW_CALL(train_readers(self));
+    clear_models(self);
+    return ORW_OK;
 }
 
 orw_status make_readers(experiment *self) {
@@ -174,10 +143,6 @@ orw_status make_readers(experiment *self) {
 }
 
 /* ---------------------------------------------------------------- rewards --------------------------------------- */
-
-/* Roles of the readers, in their order. */
-static const char *const roles[] = {
-    [ALIGNMENT] = "dual_encoder", [DETECTION] = "detector", [PREFERENCE] = "preference", [REWARDS] = NULL};
 
 static orw_status give_model(void *context, const char *role, const orw_model **model) {
     experiment *self = context;
@@ -196,8 +161,7 @@ static orw_status tell_caption(void *context, const int *condition, char *text, 
 }
 
 orw_status check_rewards(experiment *self) {
-    const orw_caption first = orw_caption_of(&(orw_triple){.second = 1}, orw_scene_of_cubes(&self->scenes));
-    orw_caption_tokens(self->chosen.count > 0 ? self->chosen.caption : &first, self->example);
+    orw_caption_tokens(self->chosen.caption, self->example);
     self->host = (orw_reward_host){.config = self->program->config,
                                    .height = self->scenes.size,
                                    .width = self->scenes.size,
@@ -212,28 +176,24 @@ orw_status check_rewards(experiment *self) {
     return orw_program_check_rewards(self->program, &self->host);
 }
 
-bool is_main_reward(const experiment *self, const orw_config *config) {
-    return strcmp(orw_config_text(self->program->config, "reward"), orw_config_text(config, "reward")) == 0;
-}
-
 orw_rewards rewards_of(const experiment *self, const orw_config *config) {
+    const char *own = orw_config_text(config, "reward");
     int r = 0;
-    if (is_main_reward(self, config)) return self->rewards;
-    while (strcmp(orw_config_text(config, "reward"), reward_names[r]) != 0) r++;
+    if (strcmp(own, orw_config_text(self->program->config, "reward")) == 0) return self->rewards;
+    while (strcmp(own, reward_names[r]) != 0) r++; /* runs under any other have it as their main one */
     orw_rewards made = orw_rewards_only(self->reward[r]);
     for (int p = self->rewards.trained; p < self->rewards.count; p++) made.part[made.count++] = self->rewards.part[p];
     return made;
 }
 
-void close_models(experiment *self) {
+void close_experiment(experiment *self) {
+    free(self->base_row);
+    prompts_clear(&self->candidates);
+    prompts_clear(&self->chosen);
+    prompts_clear(&self->others);
     orw_rewards_clear(&self->rewards);
-    for (int r = 0; r < REWARDS; r++) {
-        orw_reward_destroy(&self->reward[r]);
-        orw_model_clear(&self->reader[r]);
-    }
-    orw_model_clear(&self->judge);
-    orw_model_clear(&self->adapted);
-    orw_model_clear(&self->base);
+    for (int r = 0; r < REWARDS; r++) orw_reward_destroy(&self->reward[r]);
+    clear_models(self);
     free(self->held_out);
     orw_sprites_destroy(&self->sprites);
 }
