@@ -5,7 +5,7 @@ package target_image::claims;
 use strict;
 use warnings;
 use Orw::Tables qw(column number last_of interval differences);
-use Orw::Verdicts qw(load ends starts base row check beyond above_zero suspicion doubted still_images holds alike online_over_offline whole);
+use Orw::Verdicts qw(load settings_of_method ends starts base row check beyond above_zero suspicion doubted still_images holds alike online_over_offline whole);
 
 our $ALPHAS = [ '0', '0.3', '0.8' ]; # the settings that the paper's claims are about
 our $NEAR_OPTIMUM = 0.88;            # C1: a reward at least this high counts as near the optimum of 1
@@ -81,7 +81,7 @@ sub by_temperature {
     my @swept = grep {
         my $about = about($runs->{$_});
         defined number($about->{'run.weight.tau'}) && !grep { /\Arun\.\w+\./ && !/\Arun\.weight\.(?:tau|normalise)\z/ && $about->{$_} ne ($main->{$_} // '') } keys %$about
-    } grep { /\Aorw-/ } keys %$runs;
+    } grep { $_ ne 'orw' } settings_of_method($runs, 'orw');
     return map { number(about($runs->{$_})->{'run.weight.tau'}) => $runs->{$_} } sort { keys %{ $runs->{$a} } <=> keys %{ $runs->{$b} } || $b cmp $a } @swept;
 }
 

@@ -38,7 +38,7 @@ draw_digits() {
 # Settings that override weight.tau, and besides at most weight.normalise, which a large one needs: SETTING TAU NORMALISE, by TAU.
 list_temperatures() {
     local method
-    for method in $(methods_of_runs | grep '^orw-'); do
+    for method in $(settings_with orw '.+'); do
         awk -F '\t' -v method="$method" 'NR == FNR { if (main) shared[$0]; next }
             $1 == "run.weight.tau" { tau = $2; next } $1 == "run.weight.normalise" { by = $2; next } $1 ~ /^run\.[^.]*\./ && !($0 in shared) { more = 1 }
             END { if (tau ~ /^[0-9.e+-]+$/ && !more) print method, tau, by }' "main=$(runs_of orw | grep -c .)" \

@@ -29,7 +29,7 @@ sub swept {
     my (%runs) = @_;
     for my $setting (keys %runs) {
         my ($tau) = $setting =~ /^orw-tau([\d.]+)/ or next;
-        $_->{about} = { 'run.weight.tau' => $tau } for map { values %$_ } values %{ $runs{$setting} };
+        $_->{about} = { 'run.method' => 'orw', 'run.weight.tau' => $tau } for map { values %$_ } values %{ $runs{$setting} };
     }
     return \%runs;
 }

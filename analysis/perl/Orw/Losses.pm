@@ -6,7 +6,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use Orw::Rules qw(mark);
-use Orw::Runs qw(listed_runs provenance_of);
+use Orw::Runs qw(listed_runs provenance_of setting_of);
 use Orw::Tables qw(number read_provenance);
 our @EXPORT_OK = qw(LOSSES loss_in_words configured judged_runs judge_both);
 
@@ -32,19 +32,22 @@ sub judged_runs { return $chosen ? @$chosen : listed_runs($_[0]) }
 sub as_main_sweep {
     my (@runs) = @_;
     my %count;
-    $count{ $_->{method} }++ for grep { $_->{complete} && $_->{method} =~ /\Aorw-/ && $_->{rewarded} } @runs;
-    my ($main) = sort { $count{$b} <=> $count{$a} || length $a <=> length $b || $a cmp $b } keys %count or return;
-    my (undef, @overridden) = split /-(?=[a-z])/, $main;
-    my %dropped = map { $_ => 1 } @overridden;
-    my %keys = map { $_ => 1 } map { @{ $_->{overrides} } } grep { $_->{method} eq $main } @runs;
-    my @alike = grep { (grep { $keys{$_} } @{ $_->{overrides} }) == keys %keys } @runs;
-    return map { +{ %$_, method => join '-', grep { !$dropped{$_} } split /-(?=[a-z])/, $_->{method} } } @alike;
+    $count{ $_->{method} }++ for grep { $_->{complete} && $_->{setting}{method} eq 'orw' && $_->{method} ne 'orw' && $_->{rewarded} } @runs;
+    my ($name) = sort { $count{$b} <=> $count{$a} || length $a <=> length $b || $a cmp $b } keys %count or return;
+    my ($main) = grep { $_->{method} eq $name } @runs;
+    my %label = map { $_->{key} => $_->{label} } @{ $main->{setting}{keys} };
+    my @alike = grep { (grep { $label{ $_->{key} } } @{ $_->{setting}{keys} }) == keys %label } @runs;
+    return map {
+        my @left = grep { $_->{label} ne ($label{ $_->{key} } // '') } @{ $_->{setting}{keys} };
+        +{ %$_, method => join '-', $_->{setting}{method}, map { $_->{label} } @left }
+    } @alike;
 }
 
 sub described {
     my ($data, $run) = @_;
-    my %about = map { @$_ } provenance_of($data, $run);
-    return { %$run, loss => loss_of(\%about), rewarded => number($about{'run.tau'}) // 1, overrides => [ grep { /\Arun\.\w+\./ } keys %about ] };
+    my @pairs = provenance_of($data, $run);
+    my %about = map { @$_ } @pairs;
+    return { %$run, loss => loss_of(\%about), rewarded => number($about{'run.tau'}) // 1, setting => setting_of($run->{method}, @pairs) };
 }
 
 sub judge_loss {

@@ -9,10 +9,10 @@ use Exporter 'import';
 use Orw::Cost qw(scores_per_sample);
 use Orw::Losses qw(judged_runs);
 use Orw::Rules qw(since);
-use Orw::Runs qw(provenance_of);
+use Orw::Runs qw(provenance_of setting_of);
 use Orw::Tables qw(read_table first_of last_of at_x interval differences);
 use Orw::Text qw(warning);
-our @EXPORT_OK = qw(load measured_later ends starts base values_of gain less row check too_few beyond above_zero mended suspicion doubted still_images holds
+our @EXPORT_OK = qw(load settings_of_method measured_later ends starts base values_of gain less row check too_few beyond above_zero mended suspicion doubted still_images holds
     alike online_over_offline whole);
 
 our $SEEDS = 3;               # fewer decide nothing
@@ -49,6 +49,15 @@ sub load {
         else { $$place = { %{ with_alike($data, $run, $table) }, run => $run->{name}, about => { map { @$_ } provenance_of($data, $run) } } }
     }
     return \%runs;
+}
+
+# Of what load() gives, the settings whose runs were made by a method, whatever else their groups set.
+sub settings_of_method {
+    my ($runs, $method) = @_;
+    return grep {
+        my ($table) = map { values %$_ } values %{ $runs->{$_} };
+        $table && setting_of($_, map { [ $_, $table->{about}{$_} ] } keys %{ $table->{about} })->{method} eq $method
+    } sort keys %$runs;
 }
 
 # What `orw alike` has measured afterwards joins the first evaluation and the last.
@@ -206,7 +215,7 @@ sub holds {
 # The runs of offline weighting at alpha = 0, and at how many temperatures it was tried. Since version 2 those of its best setting.
 sub best_offline {
     my ($runs) = @_;
-    my @tried = grep { $_ && keys %$_ >= $SEEDS } map { $runs->{$_}{0} } grep { /\Aoffline\b/ } sort keys %$runs;
+    my @tried = grep { $_ && keys %$_ >= $SEEDS } map { $runs->{$_}{0} } settings_of_method($runs, 'offline');
     return ($runs->{offline}{0} || {}, 1) unless since(2) && @tried;
     my %tau = map { ($_->{about}{'run.tau'} // '') => 1 } map { values %$_ } @tried;
     my $end = sub { interval(values %{ ends($_[0], 'reward_mean') })->{mean} // -9**9**9 };
