@@ -5,6 +5,7 @@ package text_image::claims;
 use strict;
 use warnings;
 use Orw::Losses qw(judged_runs);
+use Orw::Rules qw(since);
 use Orw::Runs qw(provenance_of setting_of);
 use Orw::Tables qw(read_table number last_of interval);
 use Orw::Verdicts qw(load ends starts base values_of gain less row check above_zero mended suspicion doubted still_images whole);
@@ -85,6 +86,13 @@ sub name_of {
         map { ", $_" } $kind->{reward} // ();
 }
 
+# Since version 3 a claim about several methods or rewards has no verdict while one of them has no run.
+sub unless_absent {
+    my ($whole, @absent) = @_;
+    return $whole unless since(3) && @absent && $whole->{verdict} ne 'not tested';
+    return { %$whole, n => 0, verdict => 'not tested', reason => 'no run of ' . join ' or ', @absent };
+}
+
 # C8: score and variety of every method with and without its W2 term; what is claimed of them, paired by seed.
 sub scores {
     my ($runs, $main, $alpha, $paper) = @_;
@@ -105,6 +113,7 @@ sub scores {
         }
     }
     my $ours = $runs->{orw}{$alpha};
+    my @absent = grep { $_ ne 'orw' && !(() = at_rates($runs, $_)) } @METHODS;
     for my $other (rivals($runs)) {
         for my $a (sort { $a <=> $b } keys %{ $runs->{$other} }) {
             my $more = less($ours, $runs->{$other}{$a}, $main);
@@ -122,7 +131,7 @@ sub scores {
             $method eq 'orw' ? doubted(above_zero($kept), doubts($with)) : ('-', '')); # of the others the paper says nothing
     }
     push @rows, still_images('C8', "ORW-CFM-W2, alpha=$alpha", $ours, \@SPREAD, \@OBJECTS);
-    return (@rows, whole('C8', @rows));
+    return (@rows, unless_absent(whole('C8', @rows), @absent));
 }
 
 # What the paper's table shows besides, and nothing is claimed of: the term itself raises each method's score, and ORW without it is above the others.
@@ -200,17 +209,18 @@ sub attributes {
 # C10: under each reward the share judged right rises.
 sub rewards {
     my ($runs, $main, $alpha) = @_;
-    my @rows;
+    my (@rows, @absent);
     for my $reward (@REWARDS) {
         my ($method) = $reward eq $main ? 'orw' : having($runs, 'orw', reward => $reward);
         my $of = $method && $runs->{$method}{$alpha};
+        push @absent, $reward unless $of;
         my ($gain, $end) = (gain($of, 'judge_right'), values_of(ends($of, 'judge_right')));
         push @rows, row('C10', 'share judged right, gained over the base', "reward: $reward, alpha=$alpha", 'rises', $gain,
             doubted(mended($gain, $end), doubts($of)));
         push @rows, still_images('C10', "reward: $reward, alpha=$alpha", $of, \@SPREAD, \@OBJECTS);
         push @rows, row('C10', 'the reward itself, gained', "reward: $reward, alpha=$alpha", 'rises', gain($of, $reward), '-', '') if $of;
     }
-    return (@rows, whole('C10', @rows));
+    return (@rows, unless_absent(whole('C10', @rows), @absent));
 }
 
 # ---------------------------------------------------------------- beside the claims

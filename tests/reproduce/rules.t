@@ -1,4 +1,4 @@
-# rules.t - version 2 of the rules at its bounds (frozen: a change here is a new version), the two losses, marks, and what a run has cost.
+# rules.t - versions 2 and 3 of the rules at their bounds (frozen: a change here is a new version), the two losses, marks, and what a run has cost.
 exec perl -I"$ORW_ROOT/analysis" -I"$ORW_ROOT/analysis/perl" - <<'END'
 use strict;
 use warnings;
@@ -8,6 +8,7 @@ use Orw::Cost qw(training_seconds);
 use Orw::Losses qw(judge_both);
 use steering::claims;
 use target_image::claims;
+use text_image::claims;
 
 sub append { my ($path, @rows) = @_; open my $file, '>>', $path or die "$path: $!"; print {$file} map { join("\t", @$_) . "\n" } @rows }
 sub table { my ($path, %of) = @_; my @names = keys %of; append($path, [ '# round', @names ], map { my $i = $_; [ $i, map { $of{$_}[$i] } @names ] } 0, 1) }
@@ -22,7 +23,8 @@ sub runs {
         append("$data/runs.tsv", [ "$setting-$alpha-$seed", $setting, $alpha, $seed, 'yes' ]);
         append("$run/provenance.tsv", [ 'run.method', $setting =~ s/-.*//r ], [ 'run.tau', $of{tau} ], (map { [ "run.$_", 0 ] } @{ $of{keys} }),
             [ configuration => "[weight]\\ncontrol_variate = $of{variate}\\ncontrol_limit = $of{limit}\\n[finetune]\\nupdates_per_round = 8\\n" ]);
-        table("$run/evaluation.tsv", (map { $_ => [ 0.5, $of{reward} ] } qw(reward_mean judge_right)), count => [ 64, 64 ], samples_scored => [ 0, 900 ],
+        table("$run/evaluation.tsv", (map { $_ => [ 0.5, $of{reward} ] } qw(reward_mean judge_right alignment)), prompt_variance => [ 0.1, $alpha ], judge_objects => [ 0.9, 0.83 + $seed / 50 ],
+            count => [ 64, 64 ], samples_scored => [ 0, 900 ],
             judge_confidence => [ 0.9, 0.9 ], pairwise_variance => [ 0.3, $of{variance} ], map { $_ => [ 9, 5 ] } qw(frechet_even frechet_named));
         table("$run/alike.tsv", alike => [ 1, $of{alike} ], named_variance => [ 'nan', $of{named} ], real_variance => [ 0.2, 0.2 ]) if $of{alike};
     }
@@ -36,7 +38,8 @@ sub whole {
     append("$data/runs.tsv", [ '# name', qw(method alpha seed complete) ]);
     runs($data, @$_) for @settings;
     local $Orw::Rules::IN_FORCE = $version;
-    my $judged = judge_both($data, sub { ($claim eq 'C6' ? \&steering::claims::judge : \&target_image::claims::judge)->($data, {}) });
+    my $judged = judge_both($data, sub { ($claim eq 'C6' ? \&steering::claims::judge : $claim =~ /C8|C10/ ? \&text_image::claims::judge
+        : \&target_image::claims::judge)->($data, {}) });
     return (grep { $_->{claim} eq $claim && $_->{quantity} eq 'the whole claim' } @{ $judged->{rows} })[0];
 }
 sub by_version { return join ' / ', map { whole($_, @_)->{verdict} } 1, 2 }
@@ -67,6 +70,13 @@ my ($none, @held) = ([ 'orw', 0, variance => 0.2 ], reward => 0.9);
 is(by_version('C6', $none, [ 'orw', 1, @held, named => 0.15 ]), 'reproduced / reproduced', 'variety among what was asked for');
 is(by_version('C6', $none, [ 'orw', 1, @held ]), 'reproduced / partly', 'variety that is left-overs of the base model');
 is(by_version('C6', $none, [ 'orw', 0.3, @held, named => 0.15 ]), 'reproduced / partly', "not the paper's alpha");
+
+my @alone = ([ 'orw', 0 ], [ 'orw', 0.2 ]);
+sub by_newest { return join ' / ', map { whole($_, @_)->{verdict} } 2, 3 }
+is(by_newest('C8', @alone), 'partly / not tested', 'a comparison without rivals');
+is(by_newest('C8', @alone, [ 'raft', 0, reward => 0.8 ]), 'partly / not tested', 'or with one of the two');
+is(by_newest('C8', @alone, map { [ $_, 0, reward => 0.8 ] } qw(raft reft)), 'partly / partly', 'with both');
+is(by_newest('C10', @alone), 'partly / not tested', 'one reward of three');
 
 is(training_seconds({ names => [qw(sample score gradient reduce evaluate)], rows => [ map { [ $_, $_, $_, $_, 99 ] } 1, 2, 1 ] }), 12,
     'wall time adds up over an interruption, without evaluations');

@@ -10,14 +10,15 @@ use Orw::Tables qw(lines_of);
 use Orw::Text qw(quoted);
 our @EXPORT_OK = qw(NEWEST since version_named version_of mark);
 
-use constant NEWEST => 2;
+use constant NEWEST => 3;
 our $IN_FORCE = NEWEST;
-our $FRESH = 1001; # no run with this seed or a later one had been made when the versions below were frozen
+our $FRESH = 1001; # no run with this seed or a later one had been made when versions 1 and 2 were frozen
 
 # By version: claims whose rule was written or changed when results of the earlier seeds were known.
 my %AFTER = (
     1 => { C1 => 'the bound on the start was changed after the results', C2 => 'the temperature was chosen after the results' },
     2 => { map { $_ => 'the rule was written after the results of these seeds' } qw(C1 C2 C6 C7 C12) });
+$AFTER{3} = $AFTER{2}; # it only withholds verdicts
 
 sub since { return $IN_FORCE >= $_[0] }
 
