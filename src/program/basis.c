@@ -47,16 +47,48 @@ void orw_label_append(char *label, size_t capacity, const char *name, const char
     if (!whole) orw_append(label, capacity, "_%06x", (unsigned)(orw_digest(value, length, 0) & 0xffffff));
 }
 
+static bool departs(const orw_config *common, const orw_config *config, const char *key) {
+    const char *value = orw_config_raw(config, key);
+    return strcmp(value, orw_config_raw(common, key)) != 0 && orw_is_basis_key(config, key, value);
+}
+
 char *orw_basis_name(const orw_config *config, const char *sub, const char *stages, char name[ORW_BASIS_NAME]) {
     const orw_option *option;
     snprintf(name, ORW_BASIS_NAME, "%s", sub);
-    for (int i = 0; orw_common && (option = orw_config_option_at(config, i)); i++) {
-        const char *key = option->key, *value = orw_config_raw(config, key);
-        if (strcmp(value, orw_config_raw(orw_common, key)) != 0 && orw_is_basis_key(config, key, value) &&
-            reaches(option, sub, stages))
-            orw_label_append(name, ORW_BASIS_NAME, key, value);
-    }
+    for (int i = 0; orw_common && (option = orw_config_option_at(config, i)); i++)
+        if (departs(orw_common, config, option->key) && reaches(option, sub, stages))
+            orw_label_append(name, ORW_BASIS_NAME, option->key, orw_config_raw(config, option->key));
     return name;
+}
+
+/* `labels` has for each one the digest of what it stands for, and behind that where it was first found. */
+static orw_status claim_label(orw_dictionary *labels, const char *label, uint64_t meaning, const char *origin) {
+    const char *digest = ORW_FORMAT("%016llx", (unsigned long long)meaning), *known = orw_dictionary_get(labels, label);
+    if (!known) return orw_dictionary_set(labels, label, "%s%s", digest, origin);
+    if (begins_with(known, digest)) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: found other values than at %s, which are written alike in the names of folders, %s; "
+                     "expected values that differ in letters or digits, or one of them in another --out",
+                     origin, known + strlen(digest), label + 1);
+}
+
+orw_status orw_basis_check(const orw_config *common, const orw_config *config, const char *origin,
+                           orw_dictionary *labels) {
+    char whole[ORW_BASIS_NAME] = "";
+    uint64_t all = 0;
+    const orw_option *option;
+    for (int i = 0; (option = orw_config_option_at(config, i)); i++) {
+        if (!departs(common, config, option->key)) continue;
+        const char *key = option->key, *value = orw_config_raw(config, key);
+        const uint64_t one = orw_digest(value, strlen(value), orw_digest(key, strlen(key), 0));
+        char part[ORW_BASIS_NAME] = "";
+        orw_label_append(part, sizeof part, key, value);
+        orw_label_append(whole, sizeof whole, key, value);
+        all += one;
+        /* A model's folder is named by some of the keys alone. */
+        if (!orw_option_decides(option, ORW_STAGE_EVALUATE)) ORW_CALL(claim_label(labels, part, one, origin));
+    }
+    return *whole ? claim_label(labels, whole, all, origin) : ORW_OK;
 }
 
 /* Is it a key of the basis that the run's group sets? */

@@ -63,6 +63,10 @@ enum { ORW_WORD = 64, ORW_BASIS_NAME = sizeof((orw_variant *)0)->name };
 char *orw_basis_name(const orw_config *config, const char *sub, const char *stages, char name[ORW_BASIS_NAME]);
 #define BASIS_NAME(config, sub, stages) orw_basis_name(config, sub, stages, (char[ORW_BASIS_NAME]){""})
 #define REFERENCE_NAME(config)          BASIS_NAME(config, "base", ORW_STAGE_EVALUATE)
+/* Refuses a run's `config` where other values have given the same name to a basis or a model. `labels`, empty at
+ * first, remembers those of the runs before. */
+orw_status orw_basis_check(const orw_config *common, const orw_config *config, const char *origin,
+                           orw_dictionary *labels);
 /* Where its group sets keys of the basis: run.reference, the folder in runs/ with the evaluation that it starts from,
  * and, where they reach the base model, run.pretrained, its folder. */
 orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about);

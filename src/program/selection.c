@@ -10,6 +10,7 @@ typedef struct census {
     const orw_config *config;
     orw_dictionary *names;    /* all that --run may say -> where the group begins */
     orw_dictionary *contents; /* the digest of what each run overrides, and each method -> the same */
+    orw_dictionary *labels;   /* of orw_basis_check */
 } census;
 
 /* Of what a run overrides, however the values are spelt and in whichever order. */
@@ -30,7 +31,8 @@ static orw_status check_run(void *context, const orw_member *run) {
     ORW_CALL(orw_dictionary_set(seen->names, run->group, "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->names, run->path, "%s", run->origin));
     /* A line of --runs may give its run's seed to groups that it does not choose. */
-    if (orw_config_is_set(seen->config, "sweep.seeds") && !run->chosen) return ORW_OK;
+    if (orw_config_is_set(seen->config, "sweep.seeds") && !run->chosen)
+        return orw_basis_check(seen->config, run->variant.config, run->origin, seen->labels);
     if ((other = orw_dictionary_get(seen->contents, digest)))
         return orw_error(ORW_ERR_INPUT,
                          "%s: found the run %s a second time, first at %s; expected every run in one group",
@@ -40,6 +42,7 @@ static orw_status check_run(void *context, const orw_member *run) {
                          "%s: found two runs named %s, the first at %s, whose keys or values are written alike there; "
                          "expected one of them in another --out",
                          run->origin, folder, other);
+    ORW_CALL(orw_basis_check(seen->config, run->variant.config, run->origin, seen->labels));
     ORW_CALL(orw_dictionary_set(seen->names, folder, "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->contents, digest, "%s", run->origin));
     return orw_blame(run->origin, orw_program_check_batches(run->variant.config, ORW_STAGES_OF_RUN));
@@ -77,10 +80,11 @@ static orw_status check_unread(const orw_config *config, const orw_dictionary *m
 }
 
 orw_status orw_selection_check(const orw_config *config, bool needs_runs) {
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *names = NULL, *contents = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *names = NULL, *contents = NULL, *labels = NULL;
     ORW_CALL(orw_dictionary_create(&names));
     ORW_CALL(orw_dictionary_create(&contents));
-    ORW_CALL(orw_groups_each(config, check_run, &(census){config, names, contents}));
+    ORW_CALL(orw_dictionary_create(&labels));
+    ORW_CALL(orw_groups_each(config, check_run, &(census){config, names, contents, labels}));
     ORW_CALL(check_unread(config, contents));
     if (needs_runs && orw_config_has(config, "sweep.seeds") && !orw_dictionary_size(names))
         return orw_error(

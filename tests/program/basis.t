@@ -41,6 +41,18 @@ before=$(ls -li out/finetune/base out/finetune/runs/*/*.h5)
 fails "my.conf:[0-9]*: reward.quality: found 5, but no reward is jpeg_size" "what the last basis refuses is refused first" \
     "$orw" run my.conf --out out --set run.files.reward=jpeg_size,brightness --set run.files.reward.quality=5
 fails "pretrain.batch: found 7, expected a multiple" "so is a batch of a model" "$orw" run my.conf --out out --set run.given.pretrain.batch=7
+twins() { # twins LINE LINE OPTION...: two groups, the second of another alpha
+    { small finetune && group plain && group x "$1" && group y 'alpha = 1' "$2"; } > twins.conf
+    shift 2
+    "$orw" run twins.conf --out out "$@"
+}
+fails "twins.conf:[0-9]*: found other values than at twins.conf:[0-9]*, .* base.initm_a.h5;" "two bases of one name are refused" \
+    twins 'base.init = m/a.h5' 'base.init = m_a.h5' --list
+fails "written alike .* reward.texta_b;" "also where neither is chosen" twins 'reward.text = a b' 'reward.text = a/b' --runs --run plain --set run.seeds=2
+fails "written alike .* base.initm_a.h5;" "and two models of one name, on bases of two" \
+    twins 'base.init = m/a.h5' 'base.init = m_a.h5' --runs --set run.y.evaluate.count=16
+run twins 'base.init = m/a.h5' 'base.init = m/a.h5' --runs
+is "$status" 0 "groups may share a basis"
 is "$(folders out/finetune)" "base runs" "and nothing is made"
 is "$(states my.conf --out out --run plain,longer)" "complete missing" "--list knows what is missing"
 
