@@ -209,6 +209,23 @@ queued_runs() {
     done < "$scratch/queue"
 }
 
+queued_for() { # queued_for KIND: "ID PLAN" of the experiment's jobs for models or for runs, the newest last
+    local id task comment
+    while IFS='|' read -r id task comment; do
+        case $comment in "$purpose:$1" | "$purpose:$1:"*) printf '%s %s\n' "$id" "${comment#"$purpose:$1:"}" ;; esac
+    done < "$scratch/queue" | sort -n -u
+}
+
+# Of lines of --runs, what can decide their models: the group and its keys, but neither alpha nor seed.
+settings_in() { sed -E 's/--set sweep\.[^ ]*( |$)//g; s/alpha[0-9.e+-]+-seed[0-9]+$//' | sort -u; }
+
+queued_models() { # queued_models SETTINGS: the newest job that makes the models of them all
+    local id plan
+    queued_for models | while read -r id plan; do
+        if [ -f "$plan" ] && [ -z "$(comm -23 - "$plan" <<< "$1")" ]; then echo "$id"; fi
+    done | tail -n 1
+}
+
 # What the jobs of an experiment are for: results, and the settings that they depend on (a sweep may grow).
 purpose_of() { # purpose_of EXPERIMENT, whose configuration is in $answer
     local id task comment
@@ -261,6 +278,21 @@ show() { shown+=("$(printf '%-16s %-36s %s' "$1" "$2" "${3:-PENDING or RUNNING}"
 # after ID...: what sbatch waits for.
 after() { [ $# -eq 0 ] || (IFS=: && echo "afterok:$*"); }
 
+# after_queued KIND...: the same for the experiment's jobs of these kinds but $models, however they end. A job for models needs the
+# experiment's folder for itself, so it runs beside no other.
+after_queued() {
+    local kind
+    for kind; do queued_for "$kind"; done | awk -v but="$models" '$1 != but { printf "%s:%s", n++ ? "" : "afterany", $1 }'
+}
+
+# keep_plan NAME LINE...: in a file that a job's comment can name, $plan.
+keep_plan() {
+    plan=$out/jobs/$1.$(printf '%s\n' "${@:2}" | sha256sum | cut -c 1-12)
+    [ $dry = no ] || return 0
+    printf '%s\n' "${@:2}" > "$plan.new"
+    mv "$plan.new" "$plan"
+}
+
 ranks_of() { # of the experiment whose configuration is in $answer
     local shards
     shards=$(printf '%s\n' "$answer" | fewest_shards)
@@ -269,7 +301,7 @@ ranks_of() { # of the experiment whose configuration is in $answer
 }
 
 submit_experiment() {
-    local experiment=$1 driver=$1 config=${tree}experiments/$1/$profile.conf answer answered purpose ranks models runs
+    local experiment=$1 driver=$1 config=${tree}experiments/$1/$profile.conf answer answered purpose ranks models runs settings plan
     [ -z "$own" ] || driver=orw config=$own
     ask "$experiment" --print-config
     [ -n "$answer" ] || die "$experiment: no answer to --print-config, expected its configuration"
@@ -281,11 +313,13 @@ submit_experiment() {
         submit_whole "$experiment" "$config"
         return
     fi
-    models=$(queued "$purpose:models")
+    settings=$(settings_in <<< "$runs")
+    models=$(queued_models "$settings")
     if [ -n "$models" ]; then
         show "$models" "orw-$profile-$experiment-models" "queued before"
     elif ! complete "$experiment" --stage rewards; then
-        submit "$experiment-models" "$purpose:models" "" "$ranks" -- \
+        keep_plan "$experiment.models" "$settings"
+        submit "$experiment-models" "$purpose:models:$plan" "$(after_queued models runs)" "$ranks" -- \
             "${tree}jobs/models.sbatch" "$driver" "$config" "$out" ${options[@]+"${options[@]}"}
         models=$job
     fi
@@ -307,7 +341,7 @@ submit_whole() {
 }
 
 submit_runs() { # submit_runs EXPERIMENT CONFIG MODELS RUNS
-    local experiment=$1 config=$2 models=$3 line known todo=() plan count
+    local experiment=$1 config=$2 models=$3 line known todo=() plan count waits
     queued_runs > "$scratch/queued"
     while read -r line; do
         known=$(awk -v line="$(without_empty <<< "$line")" '{ id = $1; sub(/^[^ ]* /, "") } $0 == line { print id; exit }' "$scratch/queued")
@@ -315,24 +349,23 @@ submit_runs() { # submit_runs EXPERIMENT CONFIG MODELS RUNS
             earlier+=("$known")
             continue
         fi
-        # Without the models nothing can be complete. The words of a line are options.
+        # Before the first models nothing can be complete. The words of a line are options.
         # shellcheck disable=SC2086
-        if [ -n "$models" ] || ! complete "$experiment" $line; then todo+=("$line"); fi
+        if [[ -n $models && ! -d $out/$experiment/runs ]] || ! complete "$experiment" $line; then todo+=("$line"); fi
     done <<< "$4"
     while read -r known; do
         show "${known}_[...]" "orw-$profile-$experiment-runs" "queued before"
     done < <(cut -d ' ' -f 1 "$scratch/queued" | sort -un)
     count=${#todo[@]}
     [ "$count" -gt 0 ] || return 0
-    plan=$out/jobs/$experiment.runs.$(printf '%s\n' "${todo[@]}" | sha256sum | cut -c 1-12)
+    keep_plan "$experiment.runs" "${todo[@]}"
     if [ $dry = yes ]; then
         printf '# %s:\n' "$plan"
         printf '#   %s\n' "${todo[@]}"
-    else
-        printf '%s\n' "${todo[@]}" > "$plan.new"
-        mv "$plan.new" "$plan"
     fi
-    submit "$experiment-runs" "$purpose:runs:$plan" "$(after ${models:+"$models"})" "$ranks" \
+    waits=$(after_queued models)
+    [ -z "$models" ] || waits=$(after "$models")${waits:+,$waits}
+    submit "$experiment-runs" "$purpose:runs:$plan" "$waits" "$ranks" \
         "--array=1-$count${ORW_AT_ONCE:+%$ORW_AT_ONCE}" -- \
         "${tree}jobs/runs.sbatch" "$driver" "$config" "$out" "$plan" ${options[@]+"${options[@]}"}
     upstream+=("$job")

@@ -218,6 +218,34 @@ touch out/report.html
 run submit
 is "$status:$out" "0:$here/out: everything is complete, nothing to submit" "all is there"
 
+# ---- groups with models of their own
+
+forget
+mv runs sweep
+echo '--run p/alpha0-seed1' > runs
+run submit
+echo '--run q/alpha0-seed1' >> runs
+run submit
+like "$(call 4)" "-models .*--dependency=afterany:101:102 " "a queued job for the models of one group does not serve another, whose job waits for all before"
+like "$(call 5)" "-runs .*--dependency=afterok:104,afterany:101 " "and its runs wait for that"
+echo '--run q/alpha0.5-seed2' >> runs
+run submit
+like "$(call 7)" "-runs .*--dependency=afterok:104," "another alpha or seed needs no other models"
+sed -i '/:models/d' queue
+echo '--run q/pretrain.updates3-alpha0-seed1' >> runs
+run submit
+like "$(call 9)" "-models .*--dependency=afterany:102:105:107 " "new models wait for the arrays that are at work"
+echo models > complete
+echo '--run r/alpha0-seed1' > runs
+run submit
+like "$(call 12)" "-runs .*--dependency=afterany:109 " "runs that have their models do not start beside a job for others"
+mv sweep runs
+forget
+mkdir -p out/target_image/runs
+echo sweep.orw=0sweep.seeds=1 > complete
+run submit
+is "$(cat "$(call 2 | sed 's/.* //')")" "$(sed 1d runs)" "where some models are missing, a complete run is not submitted"
+
 # ---- the site
 
 forget
