@@ -16,7 +16,8 @@
 # updates are taken there on the straight line from the evaluation before; so is the root of its distance, which is a squared length and grows
 # with the square of the way. Then the mean over seeds. A setting of which one seed does not get there has "-". Where a seed is beyond the level at
 # its first evaluation after the base model's, nothing was measured on its way: "~" stands before what that straight line says. The levels are half and four
-# fifths of the way from the base model's reward to the best end; a frontier has one at every twentieth of it, from the fourth on.
+# fifths of the way from the base model's reward to the best end; a frontier has one at every twentieth of it, from the fourth on. Where groups have base
+# models or rewards of their own, the way begins at the highest of their starts, so that no setting begins beyond a level.
 use strict;
 use warnings;
 use FindBin;
@@ -138,8 +139,15 @@ sub shown {
 # The keys that set a setting apart in its sweep, but for how often it was evaluated.
 sub telling_keys { return grep { $_->{key} ne 'evaluate.every' } @{ $_[0]{keys} } }
 
+# From a setting's mean reward at its start to that at its end; 0 where one is not known.
+sub rise_of {
+    my ($of) = @_;
+    my ($start, $end) = map { my $i = $_; interval(map { $_->{reward}[$i] } @{ $of->{paths} })->{mean} } 0, -1;
+    return defined $start && defined $end ? $end - $start : 0;
+}
+
 # Of one reward: that of most runs, the first of them by name where they are as many.
-my (%setting, @order, %by_reward);
+my (%setting, @order, %by_reward, %starts);
 for my $run (grep { $_->{complete} } listed_runs($data)) {
     my ($reward) = map { $_->[1] } grep { $_->[0] eq 'run.reward' } provenance_of($data, $run);
     push @{ $by_reward{ $reward // '' } }, $run;
@@ -150,6 +158,8 @@ for my $run (defined $main ? @{ $by_reward{$main} } : ()) {
     my $key = "$run->{method} $run->{alpha}";
     push @order, $key unless $setting{$key};
     push @{ $setting{$key}{paths} }, $path;
+    my %about = map { @$_ } provenance_of($data, $run);
+    push @{ $starts{ $about{'run.reference'} // 'base' } }, $path->{reward}[0];
     push @{ $setting{$key}{costs} }, cost_of($run);
     @{ $setting{$key} }{qw(family keys)} = @{ setting_of($run->{method}, provenance_of($data, $run)) }{qw(method keys)};
     @{ $setting{$key} }{qw(method alpha)} = @$run{qw(method alpha)};
@@ -176,8 +186,7 @@ exit 1 if keys %families < 2;
 my @families = sort keys %families;
 my %number = map { $families[$_] => $_ + 1 } 0 .. $#families;
 
-my @starts = map { $_->{reward}[0] } map { @{ $_->{paths} } } values %setting;
-my $base = interval(@starts)->{mean};
+my $base = max(grep { defined } map { interval(@$_)->{mean} } values %starts);
 my ($best) = sort { $b <=> $a } map { interval(map { $_->{reward}[-1] } @{ $setting{$_}{paths} })->{mean} } @order;
 my @levels = map { $base + $_ * ($best - $base) } @SHARES;
 
@@ -219,9 +228,10 @@ write_file("$data/methods/curves.tsv", @curves);
 write_file("$data/methods/limits.tsv", [ '# axis', 'limits' ], map { [ $_, limits(grep { defined } @{ $means{$_} || [] }) ] } @AXES);
 
 my @ends = ([ '# method', (map { ($_, "${_}_low", "${_}_high") } @AXES, qw(images wall)), 'alpha' ]);
-my @fallen; # below the base model: they would squeeze the others into a corner
+my @fallen; # below their own start: they would squeeze the others into a corner
+my $some_rise = grep { rise_of($_) > 0 } values %setting;
 for my $of (@setting{@order}) {
-    if ($best > $base && (interval(map { $_->{reward}[-1] } @{ $of->{paths} })->{mean} // $base) < $base) {
+    if ($some_rise && rise_of($of) < 0) {
         push @fallen, ["$of->{title} (alpha $of->{alpha})"];
         next;
     }
@@ -295,7 +305,7 @@ write_file("$data/methods.tsv", @table);
 
 my @head = @{ $table[0] };
 $head[0] =~ s/^# //;
-print "base model: reward ", sprintf('%.3f', $base), "; best end: ", sprintf('%.3f', $best), "\n\n";
+print "base model: reward ", sprintf('%.3f', $base), (keys %starts > 1 ? ', the highest of ' . keys %starts : ''), "; best end: ", sprintf('%.3f', $best), "\n\n";
 print '| ', join(' | ', @head), " |\n|", ' --- |' x @head, "\n";
 for my $k (0 .. $#order) {
     my (undef, @cells) = @{ $table[ $k + 1 ] };

@@ -109,4 +109,13 @@ done
 run "$compare" data
 is "$status $(awk -F '\t' '!/^#/ { print $2 }' data/methods/curves.tsv | head -n 1)" "0 tau=1/refresh=2, alpha 0" "they are called by the keys that their provenance tells"
 is "$(awk -F '\t' '!/^#/ { print $1 }' data/methods/frontiers.tsv | paste -sd ' ')" "methods/tau-1-refresh-2.tsv methods/tau-10-refresh-2.tsv" "and their files by the same"
+
+# A group with a base model of its own, which starts at -0.5.
+run_of low orw-low 0 1 0.2 0.1 2 'run.pretrain.updates\t3\nrun.reference\tbase-pretrain.updates3\n'
+awk -F '\t' -v OFS='\t' '!/^#/ { $4 -= 1 } 1' data/runs/low/evaluation.tsv > lowered
+mv lowered data/runs/low/evaluation.tsv
+run_of down orw-down 0 1 -0.1 0.1 2 'run.weight.tau\t99\n'
+run "$compare" data
+is "$(cat data/methods/fallen.txt)" "tau=99 (alpha 0)" "a setting has fallen if it ends below its own start"
+like "$out" "base model: reward 0.500, the highest of 2;" "levels begin where a base model is, not between two"
 done_testing
