@@ -108,8 +108,19 @@ export_runs() {
     done
 }
 
-# Complete runs of the first method: orw's where there are any.
-first_runs() { runs_of "$(methods_of_runs | head -n 1)"; }
+# has_own_basis RUN: does its group give it other data, models, rewards or measures than runs/base has?
+has_own_basis() { case $(value_of "$data/runs/$1/provenance.tsv" run.reference) in '' | base) return 1 ;; esac; }
+
+# Complete runs of the first method, orw's where there are any. Those on a basis of their own come last.
+first_runs() {
+    local method methods names
+    methods=$(methods_of_runs)
+    for method in $methods; do
+        names=$(runs_of "$method")
+        has_own_basis "${names%%$'\n'*}" || { printf '%s\n' "$names"; return; }
+    done
+    runs_of "${methods%%$'\n'*}"
+}
 
 run_provenance() { value_of "$data/runs/$(first_runs | head -n 1)/provenance.tsv" "$1"; } # run_provenance KEY
 
@@ -124,7 +135,7 @@ dataset_of_runs() {
     printf '%s' "${name:-unknown data set}"
 }
 
-# The first evaluation of a run, before any update, is the base model's: mean of a column over runs. Of the first setting, where groups have base
+# The first evaluation of a run, before any update, is the base model's: mean of a column over runs. Of first_runs, where groups have base
 # models or rewards of their own.
 base_level() { # base_level COLUMN
     first_runs | (cd "$data" && awk -v name="$1" "$read_head"'

@@ -118,16 +118,19 @@ evaluation_count() { last_value "$(runs_of orw | head -n 1)" count; }
 
 # Sheets whose columns are the prompts: the base model and the first seed of every setting.
 text_grids() {
-    local method alpha run columns prompts
+    local method alpha run columns common prompts
     columns=$(run_provenance prompts.count)
-    prompts=$(for ((p = 0; p < columns; p++)); do run_provenance "prompt.$p"; printf '; '; done)
+    common=$(prompts_of "$(first_runs | head -n 1)")
     prompts_grid grid-base "$results/runs/base/samples/final.h5" "Base model" \
-        "Columns: ${prompts}judged right $(base_level judge_right)"
+        "Columns$common; judged right $(base_level judge_right)"
     for method in $(methods_of_runs); do
         for alpha in $(alphas_of "$method"); do
             run=$(runs_of "$method" "$alpha" | head -n 1)
+            columns=$(value_of "$data/runs/$run/provenance.tsv" prompts.count) || true
+            prompts=$(prompts_of "$run")
+            [ "$prompts" != "$common" ] || prompts=' as for the base model'
             prompts_grid "grid-$method-alpha$alpha" "$results/runs/$run/samples/final.h5" "$(setting_label "$method" "$alpha")" \
-                "Columns as for the base model; seed $(seed_of "$run"); judged right $(printf '%.2f' "$(last_value "$run" judge_right)"), variety $(printf '%.2f' "$(last_value "$run" variety)")"
+                "Columns$prompts; seed $(seed_of "$run"); judged right $(printf '%.2f' "$(last_value "$run" judge_right)"), variety $(printf '%.2f' "$(last_value "$run" variety)")"
         done
     done
 }
@@ -173,15 +176,14 @@ draw_text_image() {
         sheets+=("grid-$method-alpha$alpha|$label")
     done
     draw_page page-methods "Text and image: score, variety and what a judge reads - profile $profile" \
-        "At the end, a mark per run, a large one per setting; $(base_in_words judge_right), score $(printf %.2f "$(base_level "$reward")"); sheets: a column per prompt, the first seed$(prompts_in_words)" "C8 C9" \
+        "At the end, a mark per run, a large one per setting; $(base_in_words judge_right), score $(printf %.2f "$(base_level "$reward")"); sheets: a column per prompt, the first seed$(prompts_of "$(first_runs | head -n 1)")" "C8 C9" \
         "score_vs_distance right_vs_variety" "${sheets[@]}"
     draw_health
 }
 
-# ": an apple on the left of a traffic light; ...", as the columns of the sheets stand.
-prompts_in_words() {
-    local run
-    run=$(awk -F '\t' '!/^#/ && $5 == "yes" { print $1; exit }' "$data/runs.tsv")
-    awk -F '\t' '$1 ~ /^prompt\.[0-9]+$/ { printf "%s%s", (n++ ? "; " : ": "), $2 }' "$data/runs/$run/provenance.tsv"
+# prompts_of RUN: ": an apple on the left of a traffic light; ...", as the columns of its sheet stand.
+prompts_of() {
+    [ -f "$data/runs/$1/provenance.tsv" ] || return 0
+    awk -F '\t' '$1 ~ /^prompt\.[0-9]+$/ { printf "%s%s", (n++ ? "; " : ": "), $2 }' "$data/runs/$1/provenance.tsv"
 }
 draw_text_image

@@ -107,4 +107,17 @@ prompts-lora.rank2 runs" "other models are shared, and a reader's reward needs n
 alike text_image orw-judge.updates3 judge.updates=3
 like "$(told out/text_image/runs/orw-brightness-alpha0-seed1 run.from)" "reward = brightness" "a reward that is no reader's is taken too"
 like "$("$orw" info out/text_image/runs/orw-lora-lora.rank2-alpha0-seed1/policy.h5)" "rank  *2$" "adapters have their group's rank"
+if command -v gnuplot > /dev/null; then
+    { small text_image && group plain && group fewer 'prompts.seed = 9' 'prompts.seen = 1' | sed 's/= orw/= control/'; } > prompts.conf
+    "$orw" run prompts.conf --out out --quiet
+    ORW=$orw "$ORW_ROOT/analysis/figures.sh" out smoke text_image/page-methods > figures.log 2>&1
+    caption() { grep '^caption' out/figures/text_image/grid-"$1".about; }
+    prompts() { for p in 0 1; do printf '%s; ' "$(told out/text_image/runs/"$1"-seed1 prompt.$p)"; done; }
+    own='control-prompts.seed9-prompts.seen1-alpha0'
+    is "$(caption $own | sed 's/.*Columns: //; s/seed 1.*//')" "$(prompts $own)" "a sheet names the prompts of its own run"
+    like "$(caption base)" "Columns: $(prompts orw-alpha0)" "that of the base model the common ones"
+    like "$(caption orw-alpha0)" "Columns as for the base model" "which are not said again"
+else
+    skip "gnuplot is not installed"
+fi
 done_testing
