@@ -54,7 +54,7 @@ struct orw_metric {
     /* As an observer's. Collective. */
     orw_status (*measure)(const orw_metric *self, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
                           const float *all, double *row);
-    void (*close)(orw_metric *self); /* NULL: the state is one of malloc, or NULL */
+    void (*close)(orw_metric *self); /* NULL: nothing to do */
     orw_metric_offer offer;
     void *state; /* the metric's own */
 };

@@ -27,8 +27,13 @@ static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape
     return ORW_OK;
 }
 
+static void close(orw_metric *self) {
+    free(self->state);
+}
+
 const orw_metric orw_metric_blank = {.name = "blank",
                                      .help = "share of samples that show nearly nothing",
                                      .columns = columns,
                                      .open = open,
-                                     .measure = measure};
+                                     .measure = measure,
+                                     .close = close};

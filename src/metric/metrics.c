@@ -217,10 +217,7 @@ const orw_observer *orw_metrics_observer(const orw_metrics *metrics) {
 void orw_metrics_destroy(orw_metrics **metrics) {
     if (!metrics || !*metrics) return;
     for (int i = 0; i < (*metrics)->count; i++)
-        if ((*metrics)->metric[i].close)
-            (*metrics)->metric[i].close(&(*metrics)->metric[i]);
-        else
-            free((*metrics)->metric[i].state);
+        if ((*metrics)->metric[i].close) (*metrics)->metric[i].close(&(*metrics)->metric[i]);
     free((*metrics)->values);
     free((*metrics)->columns);
     free(*metrics);

@@ -45,9 +45,14 @@ static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape
     return base ? orw_w2_sliced(all, count, base, *own->from->base_count, batch->D, directions, seed, &row[1]) : ORW_OK;
 }
 
+static void close(orw_metric *self) {
+    free(self->state);
+}
+
 const orw_metric orw_metric_sliced = {.name = "sliced",
                                       .help =
                                           "sliced Wasserstein distances to real images and to the base model's samples",
                                       .columns = columns,
                                       .open = open,
-                                      .measure = measure};
+                                      .measure = measure,
+                                      .close = close};

@@ -5,6 +5,7 @@
 #include <math.h>
 
 #include "../tap.h"
+#include "orw/metrics.h"
 
 static bool near(double found, double expected) {
     if (fabs(found - expected) <= 1e-9 * fmax(1, fabs(expected))) return true;
@@ -124,6 +125,33 @@ static void test_census(void) {
        "shares by digit");
 }
 
+/* These two take the place of src/metric/difference.c: a metric whose state is not from malloc. */
+static orw_status open_static(orw_metric *self, const orw_metric_offer *offer) {
+    static int state;
+    (void)offer;
+    self->state = &state;
+    return ORW_OK;
+}
+const orw_option orw_difference_options[] = {{.key = NULL}};
+const orw_metric orw_metric_difference = {
+    .name = "difference", .columns = (const orw_column[]){{.name = NULL}}, .open = open_static};
+
+static void test_close(void) {
+#define ADDRESS(name) &orw_metric_##name,
+    const orw_metric *const all[] = {ORW_METRICS(ADDRESS) NULL};
+    for (const orw_metric *const *one = all; *one; one++)
+        if ((*one)->open && *one != &orw_metric_difference) ok((*one)->close, "%s closes what it opens", (*one)->name);
+    static const orw_option *const tables[] = {orw_metrics_options, NULL};
+    orw_config *config = NULL;
+    orw_metrics *metrics = NULL;
+    const bool opened = orw_config_create(&config, tables) == ORW_OK &&
+                        orw_config_set(config, "evaluate.metrics=difference") == ORW_OK &&
+                        orw_metrics_open(NULL, &(orw_metric_offer){.config = config}, &metrics) == ORW_OK;
+    orw_metrics_destroy(&metrics);
+    ok(opened, "the state of a metric without close is left alone");
+    orw_config_destroy(&config);
+}
+
 int main(void) {
     test_summary();
     test_effective_sample_size();
@@ -134,5 +162,6 @@ int main(void) {
     test_pairwise_cosine();
     test_blank();
     test_census();
+    test_close();
     return done_testing();
 }
