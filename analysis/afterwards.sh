@@ -12,13 +12,18 @@ image_settings() {
 }
 
 # measure_afterwards TABLE LEAST COMMAND ARGUMENT...: runs/NAME/TABLE.tsv with what `orw COMMAND` prints of the base model's samples and of the run's,
-# if they are LEAST or more. The column TABLE is the distance. Published runs bring the table with them.
+# if they are LEAST or more. The column TABLE is the distance. Published runs bring the table with them. Base model, judge and images are the common
+# ones, so runs on a basis of their own are left out.
 measure_afterwards() {
     local table=$1 least=$2 command=$3 judge=$results/classifier_b/model.h5 images reason name complete files=() settings=()
     shift 3
     while IFS=$'\t' read -r name _ _ _ complete _; do
         if [ "$complete" = yes ] && [ -f "$results/runs/$name/samples/final.h5" ]; then
-            files+=("$results/runs/$name/samples/final.h5")
+            if has_own_basis "$name"; then
+                say "skipped $table of $name: its group has data, models, rewards or measures of its own"
+            else
+                files+=("$results/runs/$name/samples/final.h5")
+            fi
         elif [ -f "$results/runs/$name/$table.tsv" ]; then
             export_to "runs/$name/$table.tsv" "$results/runs/$name" "$table" || true
         fi

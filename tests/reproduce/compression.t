@@ -154,6 +154,15 @@ like "$(cat asked)" "reward jpeg_size --set reward.quality=80 --set sprites.back
     "samples are held against images made as the run's, scored as the run does"
 is "$(tail -n 1 drawn/figures/data/compression/runs/orw-alpha0-seed1/tilted.tsv | tr '\t' ' ') $(tail -n 1 drawn/figures/data/compression/runs/orw-alpha0.3-seed1/tilted.tsv | tr '\t' ' ')" \
     "1 -0.9 8 nan 20 99 1 -1.1 4 2 9 100" "each run gets its row; nothing is said where fewer than 100 images are left"
+cat > own-basis << 'END'
+#!/bin/sh
+./measuring "$@" || exit
+case "$*" in *--provenance*/offline-alpha0-seed1/run.h5) printf 'run.reference\tbase-data.size8\n' ;; esac
+END
+chmod +x own-basis
+ORW=$PWD/own-basis "$ORW_ROOT/analysis/figures.sh" drawn quick compression/ > log 2>&1
+is "$(cd drawn/figures/data/compression/runs && echo ./*/tilted.tsv) $(grep -c 'skipped tilted of offline-alpha0-seed1' log)" \
+    "./orw-alpha0-seed1/tilted.tsv ./orw-alpha0.3-seed1/tilted.tsv 1" "a run on a basis of its own is not held against the common one, which is said"
 draw cifar10-train
 like "$(cat $figures/reward_vs_alpha.svg)" "off its plot" "they are drawn where the data set is CIFAR-10"
 like "$(cat $figures/reward_vs_distance.svg)" "off its plots" "in the frontier too"
