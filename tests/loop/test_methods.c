@@ -199,7 +199,7 @@ static void test_keys(fixture *self) {
                                           {"finetune.beta2=0.9", "finetune.beta2=0.999", "orw"},
                                           {"finetune.clip=1e-3", "finetune.clip=1", "orw"},
                                           {"finetune.warmup=9", "finetune.warmup=0", "orw"},
-                                          {"solver.tolerance=1e-6", "solver.tolerance=1", "orw"},
+                                          {"solver.tolerance=1e-7", "solver.tolerance=1", "orw"},
                                           {"tilt.points=2", "tilt.points=8", "tilt"},
                                           {"tilt.until=0.5", "tilt.until=0.95", "tilt"},
                                           {"sampler.noise=0.2", "sampler.noise=0.7", "flow_grpo"}};
@@ -208,6 +208,8 @@ static void test_keys(fixture *self) {
         snprintf(with, sizeof with, "with%d", k);
         snprintf(without, sizeof without, "without%d", k);
         fixture_set(self, k == 4 ? "solver.kind=adaptive" : "solver.kind=euler");
+        /* This field is so smooth that shorter first steps meet any tolerance. */
+        fixture_set(self, k == 4 ? "solver.steps=1" : "solver.steps=4");
         fixture_set(self, "sampler.kind=sde");
         ok(run(self, keys[k][2], 0, without, keys[k][1]) && run(self, keys[k][2], 0, with, keys[k][0]) &&
                !fixture_same_policy(self, with, without) && fixture_set(self, keys[k][1]),
