@@ -293,7 +293,7 @@ draw_pretraining() {
         return 0
     fi
     draw "$root/analysis/pretraining.gp" pretraining "Pre-training of the base model - $dataset, profile $profile" \
-        "One base model, from which all runs start" "" "$results/base/run.h5" \
+        "The base model of all runs whose group names no other" "" "$results/base/run.h5" \
         "table=base/metrics.tsv" "xcolumn=$(column_of "$table" update)" "ycolumn=$(column_of "$table" loss)"
 }
 

@@ -46,7 +46,7 @@ draw_finetune() {
     dataset=$(dataset_of_runs)
     reward=$(run_provenance run.reward)
     ! cut -f 3 "$data/settings.tsv" | grep -q '\(^\| \)reward=' || reward="each setting's own"
-    if [ ${#reward} -le 40 ]; then reward="mean reward, $reward"; else reward="mean reward"; fi # the axis has no room for more
+    if [ ${#reward} -le 24 ]; then reward="mean reward, $reward"; else reward="mean reward"; fi # the axis has no room for more
     mapfile -t settings < <(settings_of $(methods_of_runs))
     draw_pairs reward_vs_distance "What the reward costs" distance "velocity distance to the base model, mean over elements" \
         reward_mean "$reward" "" "${settings[@]}"

@@ -60,7 +60,7 @@ ends_of() {
 }
 marks_in_words() {
     printf 'A mark per setting at its last evaluation, labelled with its alpha; %s' "$(over_seeds curves | sed s/bands/bars/)"
-    awk 'NR <= 4 { printf "%s%s", NR == 1 ? "; below the base model and not shown: " : ", ", $0 } END { if (NR > 4) printf " and %d more", NR - 4 }' "$data/methods/fallen.txt"
+    awk 'NR <= 4 { printf "%s%s", NR == 1 ? "; below their own base model and not shown: " : ", ", $0 } END { if (NR > 4) printf " and %d more", NR - 4 }' "$data/methods/fallen.txt"
 }
 
 # Images scored are an axis where settings differ in them.
