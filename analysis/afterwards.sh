@@ -3,12 +3,13 @@
 
 least_images=100 # real images that are like the samples: of fewer, a distance says nothing
 
-# Options that give a command the runs' own kind of images and reward, a word a line.
+# image_settings SCORED IMAGES: options that give a command the runs' own kind of images and, unless SCORED is empty, of reward; a word a line.
+# Scenes include those that pre-training held out.
 image_settings() {
-    run_provenance configuration | sed 's/\\n/\n/g' | awk -v made="${dataset%%:*}" -v scored="$1" '
+    run_provenance configuration | sed 's/\\n/\n/g' | awk -v made="${2%%:*}" -v scored="$1" '
         /^\[/ { section = substr($0, 2, length($0) - 2) }
         scored && section == "reward" && $1 ~ /^(quality|sign)$/ || section == "data" && $1 ~ /^(size|colour)$/ ||
-            section == "sprites" && made == section && $1 !~ /^(seed|count)$/ { if ($2 == "=" && $3 != "") print "--set\n" section "." $1 "=" $3 }'
+            section ~ /^(sprites|scenes)$/ && made == section && $1 !~ /^(seed|count|noise|held_out.*)$/ { if ($2 == "=" && $3 != "") print "--set\n" section "." $1 "=" $3 }'
 }
 
 # measure_afterwards TABLE LEAST COMMAND ARGUMENT...: runs/NAME/TABLE.tsv with what `orw COMMAND` prints of the base model's samples and of the run's,
@@ -31,12 +32,13 @@ measure_afterwards() {
     case $dataset in
         cifar10*) images=cifar10:train ;;
         sprites:*:*) images=${dataset%:*}:8000 ;;
+        'captioned scenes') images=scenes:90001:8000 judge=$results/judge/model.h5 ;;
         *:*) images=$dataset ;;
         *) images=${dataset%-train}:test ;;
     esac
     [ ${#files[@]} -gt 0 ] && [ -f "$judge" ] && [ -f "$results/runs/base/samples/final.h5" ] || return 0
     awk -v count="$(base_level count)" -v least="$least" 'BEGIN { exit count + 0 < least }' || { say "skipped $table: fewer than $least samples"; return 0; }
-    mapfile -t settings < <(image_settings "$([ "$command" != distance ] || echo 1)")
+    mapfile -t settings < <(image_settings "$([ "$command" != distance ] || echo 1)" "$images")
     if reason=$("$ORW" "$command" "$results/runs/base/samples/final.h5" "${files[@]}" "$@" "${settings[@]}" --dataset "$images" --judge "$judge" 2>&1 > "$data/$table.new"); then
         (cd "$data" && awk -F '\t' -v table="$table" -v least=$least_images '
             function numbers(i, text) { for (i = 3; i <= NF; i++) text = text "\t" $i; return text }

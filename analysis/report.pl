@@ -471,7 +471,7 @@ sub section_rules {
     return <<"END";
 <h2>How verdicts are made</h2>
 <p>A claim has one verdict for the paper's loss and one with the control variate, each from its own runs. It names its version of the rules; the newest
-is @{[ NEWEST ]}. A rule that was set after its results is marked † until seeds from $Orw::Rules::FRESH on decide.</p>
+is @{[ NEWEST ]}. A rule that was set after its results is marked † until seeds decide that had not been run by then.</p>
 <p><i>Reproduced</i> needs at least $Orw::Verdicts::SEEDS seeds and a 95 % interval that supports the statement as a whole;
 <i>partly</i> means that only part of it holds; <i>unclear</i> that the interval holds values for it and against it; <i>not reproduced</i> that
 it speaks against it as a whole; <i>suspect</i> that the number holds, or may hold, on samples that have lost what makes them images: the

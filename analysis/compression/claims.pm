@@ -6,6 +6,7 @@ use strict;
 use warnings;
 use Orw::Convergence qw(convergence);
 use Orw::Losses qw(judged_runs);
+use Orw::Rules qw(since);
 use Orw::Runs qw(provenance_of);
 use Orw::Tables qw(number last_of differences interval);
 use Orw::Verdicts qw(load measured_later ends starts base values_of gain less row check too_few beyond above_zero suspicion doubted still_images holds
@@ -18,6 +19,7 @@ our $NEARLY_ALL = 0.90;    # C5: share of nearly blank samples
 our $SIZE_WITHIN = 0.05;   # the base model's mean size against the training images'
 our $ALIKE = 0.5;          # C3: from this alpha on samples have to stay like the base model's: smaller alphas may simplify them
 my @NAMED = ('named_share', 'lost', 0.05, 'the share of samples that the classifier names surely');
+my @NOT_BLANK = ('blank_share', 'added', 0.05, 'the share of nearly blank samples'); # which the classifier names surely, too
 my @NEAR = ('frechet', 'within', 3, 'the squared Frechet distance to real images');
 my @NEAR_SMALL = ('tilted', 'within', 3, 'the squared Frechet distance to real images that make as small files');
 
@@ -49,7 +51,7 @@ sub keeps {
     my ($runs, $as_small, $alpha) = @_;
     my $found = ends($as_small->{$alpha}, 'tilted');
     my $known = !grep { !defined $found->{$_} } keys %{ $runs->{orw}{$alpha} };
-    return ([ $runs->{orw}{$alpha}, \@NAMED ], $known ? [ $as_small->{$alpha}, \@NEAR_SMALL ] : [ $runs->{orw}{$alpha}, \@NEAR ]);
+    return ([ $runs->{orw}{$alpha}, \@NAMED, since(4) ? \@NOT_BLANK : () ], $known ? [ $as_small->{$alpha}, \@NEAR_SMALL ] : [ $runs->{orw}{$alpha}, \@NEAR ]);
 }
 sub against { return map { suspicion(@$_) } keeps(@_) }
 

@@ -8,7 +8,7 @@ use Orw::Losses qw(judged_runs);
 use Orw::Rules qw(since);
 use Orw::Runs qw(provenance_of setting_of);
 use Orw::Tables qw(read_table number last_of interval);
-use Orw::Verdicts qw(load ends starts base values_of gain less row check above_zero mended suspicion doubted still_images whole);
+use Orw::Verdicts qw(load ends starts base values_of gain less row check above_zero mended suspicion doubted still_images alike whole);
 
 our $JUDGE_RIGHT = 0.97;    # the judge reads at least this share of clean scenes right
 our $JUDGE_ACCEPTS = 0.02;  # and takes at most this share of junk for a scene
@@ -74,7 +74,8 @@ sub about {
 # What speaks against a setting's samples.
 my @OBJECTS = ('judge_objects', 'least', $BOTH_THERE, 'the share of samples in which both objects are recognised');
 my @SPREAD = ('pairwise_variance', 'left', $SPREAD_LEFT, 'the pairwise variance of the pixels');
-sub doubts { return suspicion($_[0], \@SPREAD, \@OBJECTS) }
+sub image_rules { return \@SPREAD, \@OBJECTS, since(4) ? alike() : () }
+sub doubts { return suspicion($_[0], image_rules()) }
 
 # What a setting's runs have learnt from, in words.
 sub scored { my %of = map { $_ => 1 } grep { defined } values %{ ends($_[0], 'samples_scored') }; return join ' or ', sort { $a <=> $b } keys %of }
@@ -130,7 +131,7 @@ sub scores {
         push @rows, row('C8', 'variety kept by the W2 term, paired by seed', name_of($runs, $method) . ", alpha=$alpha over 0", 'more', $kept,
             $method eq 'orw' ? doubted(above_zero($kept), doubts($with)) : ('-', '')); # of the others the paper says nothing
     }
-    push @rows, still_images('C8', "ORW-CFM-W2, alpha=$alpha", $ours, \@SPREAD, \@OBJECTS);
+    push @rows, still_images('C8', "ORW-CFM-W2, alpha=$alpha", $ours, image_rules());
     return (@rows, unless_absent(whole('C8', @rows), @absent));
 }
 
@@ -165,7 +166,7 @@ sub spatial {
             if $group->[2] > 0;
     }
     push @rows, row('C9', 'share judged right at the end', 'ORW-CFM-W2, all chosen prompts', 'right', values_of(ends($ours, 'judge_right')), '-', '');
-    push @rows, still_images('C9', 'ORW-CFM-W2, all chosen prompts', $ours, \@SPREAD, \@OBJECTS);
+    push @rows, still_images('C9', 'ORW-CFM-W2, all chosen prompts', $ours, image_rules());
     for my $p (prompts($about)) {
         my ($start, $end) = map { interval(@$_)->{mean} } base($runs, "right_$p"), values_of(ends($ours, "right_$p"));
         push @rows, row('C9', 'share judged right', "ORW-CFM-W2: " . ($about->{"prompt.$p"} // "prompt $p"), undef,
@@ -200,7 +201,7 @@ sub attributes {
         row('C13', 'share judged right, gained over the base', 'ORW-CFM-W2, coloured cubes', 'right', \@gain,
             doubted(mended(\@gain, \@end), doubts($ours))),
         row('C13', 'share judged right at the end', 'ORW-CFM-W2, coloured cubes', 'right', \@end, '-', ''),
-        still_images('C13', 'ORW-CFM-W2', $ours, \@SPREAD, \@OBJECTS)) : ();
+        still_images('C13', 'ORW-CFM-W2', $ours, image_rules())) : ();
     my $whole = whole('C13', @rows);
     ($whole->{n}, $whole->{reason}) = (0, 'none of the ' . @prompts . ' prompts of these runs names coloured cubes') unless @cubes;
     return (@rows, $whole);
@@ -217,7 +218,7 @@ sub rewards {
         my ($gain, $end) = (gain($of, 'judge_right'), values_of(ends($of, 'judge_right')));
         push @rows, row('C10', 'share judged right, gained over the base', "reward: $reward, alpha=$alpha", 'rises', $gain,
             doubted(mended($gain, $end), doubts($of)));
-        push @rows, still_images('C10', "reward: $reward, alpha=$alpha", $of, \@SPREAD, \@OBJECTS);
+        push @rows, still_images('C10', "reward: $reward, alpha=$alpha", $of, image_rules());
         push @rows, row('C10', 'the reward itself, gained', "reward: $reward, alpha=$alpha", 'rises', gain($of, $reward), '-', '') if $of;
     }
     return (@rows, unless_absent(whole('C10', @rows), @absent));

@@ -147,6 +147,7 @@ draw_text_image() {
     export_others
     coloured=$(methods_of_table; settings_with orw '.+'; methods_of_runs)
     dataset="captioned scenes"
+    measure_alike
     reward=$(run_provenance run.reward)
     reward=${reward:-alignment}
     mapfile -t settings < <(settings_of $(methods_of_table))

@@ -11,7 +11,9 @@
 extern "C" {
 #endif
 
-/* features[count, orw_classifier_width] of the images which[count] of a data set; NULL: of its first `count`. The tape
+/* Wherever a classifier is asked for here, a detector of scenes will do. The width of any other network is 0. */
+int orw_features_width(const orw_network *classifier);
+/* features[count, orw_features_width] of the images which[count] of a data set; NULL: of its first `count`. The tape
  * is used without recording. */
 orw_status orw_features_find(const orw_model *classifier, orw_tape *tape, const orw_dataset *data, const int *which,
                              int count, float *features);

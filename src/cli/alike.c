@@ -5,7 +5,9 @@
 
 #include "images.h"
 #include "orw/features.h"
+#include "orw/local.h"
 #include "orw/metric.h"
+#include "orw/reward.h"
 #include "scoring.h"
 
 static const char usage[] =
@@ -21,10 +23,12 @@ static const char usage[] =
     "\n"
     "Compare files of as many samples only. For rewards that are not about classes see orw distance.\n"
     "\n"
-    "  --dataset NAME     mnist:test, cifar10:train, sprites:SEED:COUNT, folder:DIR ..\n"
-    "  --judge MODEL      a classifier of such images that was no reward: mnist-classifier_b\n"
+    "  --dataset NAME     mnist:test, cifar10:train, sprites:SEED:COUNT, scenes:SEED:COUNT, folder:DIR ..\n"
+    "  --judge MODEL      a classifier of such images that was no reward: mnist-classifier_b. Or a detector of "
+    "scenes,\n"
+    "                     scenes-judge: its classes are two objects and how they stand\n"
     "  --class TEXT       a class of the data set: dog, or \"an image of a dog\"\n"
-    "  --set KEY=VALUE    data.size=32, the other keys of data and of sprites (docs/keys.md)\n";
+    "  --set KEY=VALUE    data.size=32, the other keys of data, sprites and scenes (docs/keys.md)\n";
 
 enum { BATCH = 64 };
 
@@ -37,6 +41,7 @@ typedef struct observer {
     orw_model judge;
     orw_tape *tape;
     int classes, width, wanted; /* wanted: -1 without --class */
+    int answers;                /* a detector's, for each of its two objects; 0: the judge is a classifier */
     size_t D;
 } observer;
 
@@ -55,25 +60,35 @@ static void clear_seen(seen *images) {
     free(images->census);
 }
 
+/* class_of[count] of x[count, D], at most BATCH; probability[BATCH, classes] is room. */
+static orw_status name_classes(const observer *self, int count, const float *x, float *probability, int *class_of) {
+    if (self->answers) {
+        orw_reading said[BATCH];
+        ORW_CALL(orw_detector_read(self->judge.network, self->judge.values, self->tape, count, x, NULL, said));
+        for (int i = 0; i < count; i++)
+            class_of[i] = (said[i].axis * self->answers + said[i].first) * self->answers + said[i].second;
+        return ORW_OK;
+    }
+    ORW_CALL(orw_classify(self->judge.network, self->judge.values, self->tape, count, x, probability));
+    for (int i = 0; i < count; i++) {
+        const float *p = probability + i * self->classes;
+        class_of[i] = 0;
+        for (int c = 1; c < self->classes; c++) class_of[i] = p[c] > p[class_of[i]] ? c : class_of[i];
+    }
+    return ORW_OK;
+}
+
 static orw_status classify(const observer *self, const orw_dataset *data, seen *images) {
-    float *x = malloc(BATCH * (self->D + (size_t)self->classes) * sizeof *x);
+    const size_t outputs = (size_t)orw_network_outputs(self->judge.network);
+    ORW_LOCAL(orw_free) float *x = malloc(BATCH * (self->D + outputs) * sizeof *x);
     if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d images", BATCH);
-    float *probability = x + BATCH * self->D;
-    orw_status status = ORW_OK;
-    for (int done = 0; done < data->count && status == ORW_OK; done += BATCH) {
+    for (int done = 0; done < data->count; done += BATCH) {
         const int batch = data->count - done < BATCH ? data->count - done : BATCH;
         for (int i = 0; i < batch; i++) orw_dataset_image(data, done + i, false, x + (size_t)i * self->D);
-        status = orw_classify(self->judge.network, self->judge.values, self->tape, batch, x, probability);
-        for (int i = 0; i < batch && status == ORW_OK; i++) {
-            const float *p = probability + i * self->classes;
-            int best = 0;
-            for (int c = 1; c < self->classes; c++) best = p[c] > p[best] ? c : best;
-            images->class_of[done + i] = best;
-            images->census[best]++;
-        }
+        ORW_CALL(name_classes(self, batch, x, x + BATCH * self->D, images->class_of + done));
     }
-    free(x);
-    return status;
+    for (int i = 0; i < data->count; i++) images->census[images->class_of[i]]++;
+    return ORW_OK;
 }
 
 static orw_status find_variance(const observer *self, const orw_dataset *data, seen *images) {
@@ -145,13 +160,17 @@ static orw_status measure(const observer *self, const seen *real, const orw_data
 
 static orw_status open_observer(const request *asked, const orw_dataset *data, observer *self) {
     ORW_CALL(orw_model_load(asked->judge, &self->judge.network, &self->judge.values, self->judge.digest));
-    self->width = orw_classifier_width(self->judge.network);
+    self->width = orw_features_width(self->judge.network);
     if (self->width == 0)
-        return orw_error(ORW_ERR_INPUT, "--judge: %s holds a %s, expected a classifier", asked->judge,
+        return orw_error(ORW_ERR_INPUT, "--judge: %s holds a %s, expected a classifier or a detector", asked->judge,
                          orw_network_kind(self->judge.network));
-    self->classes = orw_network_outputs(self->judge.network);
+    const int outputs = orw_network_outputs(self->judge.network);
+    self->answers = orw_detector_width(self->judge.network) ? (outputs - ORW_AXES) / 2 : 0;
+    self->classes = self->answers ? ORW_AXES * self->answers * self->answers : outputs;
     self->D = (size_t)data->height * (size_t)data->width * (size_t)data->channels;
     if (!asked->class_text) return ORW_OK;
+    if (self->answers)
+        return orw_error(ORW_ERR_INPUT, "--class: %s is a detector of scenes, expected a classifier", asked->judge);
     if (self->classes != data->classes)
         return orw_error(ORW_ERR_INPUT, "--judge: %s knows %d classes, expected the %d of %s", asked->judge,
                          self->classes, data->classes, data->name);

@@ -6,14 +6,19 @@
 
 enum { CHUNK = 16 };
 
+int orw_features_width(const orw_network *classifier) {
+    const int width = orw_classifier_width(classifier);
+    return width ? width : orw_detector_width(classifier);
+}
+
 /* features[count, width] of count images. */
 static orw_status find(const orw_model *classifier, orw_tape *tape, int count, size_t D, const float *x,
                        float *features) {
-    size_t width = (size_t)orw_classifier_width(classifier->network);
+    size_t width = (size_t)orw_features_width(classifier->network);
     for (int i = 0; i < count; i += CHUNK) {
         int some = count - i < CHUNK ? count - i : CHUNK;
-        ORW_CALL(orw_classifier_features(classifier->network, tape, classifier->values, some, x + (size_t)i * D,
-                                         features + (size_t)i * width));
+        ORW_CALL((orw_detector_width(classifier->network) ? orw_detector_features : orw_classifier_features)(
+            classifier->network, tape, classifier->values, some, x + (size_t)i * D, features + (size_t)i * width));
     }
     return ORW_OK;
 }
@@ -21,7 +26,7 @@ static orw_status find(const orw_model *classifier, orw_tape *tape, int count, s
 /* Of x[count, D] as it is. */
 static orw_status fit_samples(const orw_model *classifier, orw_tape *tape, int count, size_t D, const float *x,
                               orw_gaussian **gaussian) {
-    int width = orw_classifier_width(classifier->network);
+    int width = orw_features_width(classifier->network);
     float *features = malloc((size_t)count * (size_t)width * sizeof *features + 1);
     *gaussian = NULL;
     if (!features) return orw_error(ORW_ERR_SYSTEM, "no memory for the features of %d images", count);
@@ -34,7 +39,7 @@ static orw_status fit_samples(const orw_model *classifier, orw_tape *tape, int c
 orw_status orw_features_find(const orw_model *classifier, orw_tape *tape, const orw_dataset *data, const int *which,
                              int count, float *features) {
     const size_t D = (size_t)data->height * (size_t)data->width * (size_t)data->channels;
-    const size_t width = (size_t)orw_classifier_width(classifier->network);
+    const size_t width = (size_t)orw_features_width(classifier->network);
     float *x = malloc(CHUNK * D * sizeof *x);
     orw_status status = x ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d images", CHUNK);
     for (int i = 0; i < count && status == ORW_OK; i += CHUNK) {
@@ -48,7 +53,7 @@ orw_status orw_features_find(const orw_model *classifier, orw_tape *tape, const 
 
 orw_status orw_features_of_images(const orw_model *classifier, orw_tape *tape, const orw_dataset *data,
                                   const int *which, int count, orw_gaussian **gaussian) {
-    const int width = orw_classifier_width(classifier->network);
+    const int width = orw_features_width(classifier->network);
     float *features = malloc((size_t)count * (size_t)width * sizeof *features + 1);
     *gaussian = NULL;
     if (!features) return orw_error(ORW_ERR_SYSTEM, "no memory for the features of %d images", count);

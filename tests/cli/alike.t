@@ -28,6 +28,16 @@ dogs=$(tail -n 1 tap.out | cut -f 6)
 run "$orw" alike sprites:1:300 --dataset sprites:1:300 --judge sprites-classifier_b --class cat
 holds "variance > 0 && variance != $dogs" "cats have a variance of their own"
 
+"$orw" export --images scenes/ scenes:2:3000 > /dev/null 2>&1
+mkdir cats
+awk -F '\t' '/ cat / && /left|right/ { print "scenes/" $1 }' scenes/captions.tsv | head -n 150 | xargs cp -t cats
+run "$orw" alike scenes:2:150 folder:cats --dataset scenes:1:2000 --judge scenes-judge
+holds 'alike[2] < 1.5 * alike[1] && images[2] < 280 && images[2] > 150' "to a detector, cats beside something are an eighth of the scenes, and as near as all"
+near=$(awk 'NR == 2 { print $3 }' tap.out)
+run "$orw" alike scenes:2:150 --dataset scenes:1:1000 --judge scenes-judge --set scenes.object_least=0.3 --set scenes.object_most=0.3
+holds "alike[1] > 3 * $near" "objects of another size are beyond the bound"
+fails "--class: .* is a detector" "a class among scenes" "$orw" alike scenes:2:8 --dataset scenes:1:8 --judge scenes-judge --class dog
+
 fails "orw alike: --judge is missing" "no judge" "$orw" alike npy:all.npy --dataset npy:all.npy
 fails "expected a classifier" "another model" "$orw" alike npy:all.npy --dataset npy:all.npy --judge digits
 fails "sprites:1:8: images of 32 x 32 x 3, expected the judge's 28" "other images" "$orw" alike npy:all.npy --dataset sprites:1:8 --judge mnist-classifier_b

@@ -97,7 +97,7 @@ edited standard/claims.tsv 's/	0\.96	/	0.99	/' "with its sum made to fit, too" "
 edited $evaluation '$s/0\.958/0.858/' "and a table that its verdicts do not fit" "is not what its tables give" sums
 edited standard/target_image-methods.tsv 's/0\.96/0.99/' "and the table of methods" "methods.tsv: not what its runs" sums
 member=rules.txt
-edited $evaluation 's/1/7/' "rules that the analysis does not have" "target_image/rules.txt: found version '7' of the rules, expected 1 to 3" sums
+edited $evaluation 's/1/7/' "rules that the analysis does not have" "target_image/rules.txt: found version '7' of the rules, expected 1 to 4" sums
 edited README.md 's/reproduced/proven/' "the page as well" "README.md: not what the tables of claims give" sums
 mv public/standard/figures/target_image/page-alpha.png keep.png
 run verify

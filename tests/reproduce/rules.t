@@ -1,4 +1,4 @@
-# rules.t - versions 2 and 3 of the rules at their bounds (frozen: a change here is a new version), the two losses, marks, and what a run has cost.
+# rules.t - versions 2 to 4 of the rules at their bounds (frozen: a change here is a new version), the two losses, marks, and what a run has cost.
 exec perl -I"$ORW_ROOT/analysis" -I"$ORW_ROOT/analysis/perl" - <<'END'
 use strict;
 use warnings;
@@ -6,6 +6,7 @@ use File::Path qw(make_path);
 use Test::More;
 use Orw::Cost qw(training_seconds);
 use Orw::Losses qw(judge_both);
+use compression::claims;
 use steering::claims;
 use target_image::claims;
 use text_image::claims;
@@ -16,7 +17,7 @@ sub table { my ($path, %of) = @_; my @names = keys %of; append($path, [ '# round
 # Three equal seeds of a setting.
 sub runs {
     my ($data, $setting, $alpha, @given) = @_;
-    my %of = (first => 1, reward => 0.95, alike => 1, variate => 1, limit => 'none', tau => 3, variance => 0.3, named => 0.1, keys => [], @given);
+    my %of = (first => 1, reward => 0.95, alike => 1, variate => 1, limit => 'none', tau => 3, variance => 0.3, named => 0.1, blank => 0, keys => [], @given);
     for my $seed ($of{first} .. $of{first} + 2) {
         my $run = "$data/runs/$setting-$alpha-$seed";
         make_path($run);
@@ -24,7 +25,8 @@ sub runs {
         append("$run/provenance.tsv", [ 'run.method', $setting =~ s/-.*//r ], [ 'run.tau', $of{tau} ], (map { [ "run.$_", 0 ] } @{ $of{keys} }),
             [ configuration => "[weight]\\ncontrol_variate = $of{variate}\\ncontrol_limit = $of{limit}\\n[finetune]\\nupdates_per_round = 8\\n" ]);
         table("$run/evaluation.tsv", (map { $_ => [ 0.5, $of{reward} ] } qw(reward_mean judge_right alignment)), prompt_variance => [ 0.1, $alpha ], judge_objects => [ 0.9, 0.83 + $seed / 50 ],
-            count => [ 64, 64 ], samples_scored => [ 0, 900 ],
+            count => [ 64, 64 ], blank_share => [ 0.01, $of{blank} ], named_share => [ 0.8, 0.8 ], frechet => [ 1, 1 ], judge_right_seen => [ 0.5, $of{reward} ],
+            judge_right_held_out => [ 0.5, $of{reward} ], samples_scored => [ 0, 900 ],
             judge_confidence => [ 0.9, 0.9 ], pairwise_variance => [ 0.3, $of{variance} ], map { $_ => [ 9, 5 ] } qw(frechet_even frechet_named));
         table("$run/alike.tsv", alike => [ 1, $of{alike} ], named_variance => [ 'nan', $of{named} ], real_variance => [ 0.2, 0.2 ]) if $of{alike};
     }
@@ -38,8 +40,8 @@ sub whole {
     append("$data/runs.tsv", [ '# name', qw(method alpha seed complete) ]);
     runs($data, @$_) for @settings;
     local $Orw::Rules::IN_FORCE = $version;
-    my $judged = judge_both($data, sub { ($claim eq 'C6' ? \&steering::claims::judge : $claim =~ /C8|C10/ ? \&text_image::claims::judge
-        : \&target_image::claims::judge)->($data, {}) });
+    my $judged = judge_both($data, sub { ($claim eq 'C6' ? \&steering::claims::judge : $claim =~ /C8|C9|C10/ ? \&text_image::claims::judge
+        : $claim eq 'C3' ? \&compression::claims::judge : \&target_image::claims::judge)->($data, {}) });
     return (grep { $_->{claim} eq $claim && $_->{quantity} eq 'the whole claim' } @{ $judged->{rows} })[0];
 }
 sub by_version { return join ' / ', map { whole($_, @_)->{verdict} } 1, 2 }
@@ -77,6 +79,16 @@ is(by_newest('C8', @alone), 'partly / not tested', 'a comparison without rivals'
 is(by_newest('C8', @alone, [ 'raft', 0, reward => 0.8 ]), 'partly / not tested', 'or with one of the two');
 is(by_newest('C8', @alone, map { [ $_, 0, reward => 0.8 ] } qw(raft reft)), 'partly / partly', 'with both');
 is(by_newest('C10', @alone), 'partly / not tested', 'one reward of three');
+
+sub by_fourth { return join ' / ', map { whole($_, @_)->{verdict} } 3, 4 }
+sub scenes { return [ 'orw', 0.2, first => 2001, @_ ] }
+is(by_fourth('C9', scenes(alike => 3)), 'reproduced / reproduced', 'three times as far from real scenes that are read alike');
+is(by_fourth('C9', scenes(alike => 3.01)), 'reproduced / suspect', 'farther');
+is(by_fourth('C9', scenes(alike => undef)), 'reproduced / partly', 'scenes that were not measured');
+is(by_fourth('C3', [ 'orw', 0 ], [ 'orw', 0.5, reward => 0.7, blank => $_->[0] ]), $_->[1], "a share of $_->[0] is blank, and named surely")
+    for [ 0.06, 'partly / partly' ], [ 0.061, 'partly / suspect' ];
+is(join(' ', map { whole(4, @$_)->{mark} ? 'marked' : 'fresh' } [ C9 => scenes(first => 2000) ], [ C9 => scenes() ], [ C1 => sweep('orw', first => 1001) ]),
+    'marked fresh fresh', 'each rule has its own unseen seeds');
 
 is(training_seconds({ names => [qw(sample score gradient reduce evaluate)], rows => [ map { [ $_, $_, $_, $_, 99 ] } 1, 2, 1 ] }), 12,
     'wall time adds up over an interruption, without evaluations');

@@ -10,15 +10,16 @@ use Orw::Tables qw(lines_of);
 use Orw::Text qw(quoted);
 our @EXPORT_OK = qw(NEWEST since version_named version_of mark);
 
-use constant NEWEST => 3;
+use constant NEWEST => 4;
 our $IN_FORCE = NEWEST;
-our $FRESH = 1001; # no run with this seed or a later one had been made when versions 1 and 2 were frozen
 
-# By version: claims whose rule was written or changed when results of the earlier seeds were known.
+# By version: claims whose rule was written or changed when results were known, as [the first seed that had not been run by then, the mark].
+my $LATER = 'the rule was written after the results of these seeds';
 my %AFTER = (
-    1 => { C1 => 'the bound on the start was changed after the results', C2 => 'the temperature was chosen after the results' },
-    2 => { map { $_ => 'the rule was written after the results of these seeds' } qw(C1 C2 C6 C7 C12) });
+    1 => { C1 => [ 1001, 'the bound on the start was changed after the results' ], C2 => [ 1001, 'the temperature was chosen after the results' ] },
+    2 => { map { $_ => [ 1001, $LATER ] } qw(C1 C2 C6 C7 C12) });
 $AFTER{3} = $AFTER{2}; # it only withholds verdicts
+$AFTER{4} = { %{ $AFTER{3} }, map { $_ => [ 2001, $LATER ] } qw(C3 C8 C9 C10 C13) };
 
 sub since { return $IN_FORCE >= $_[0] }
 
@@ -39,7 +40,8 @@ sub version_of {
 # What a verdict on these seeds has to be marked with, or undef.
 sub mark {
     my ($claim, @seeds) = @_;
-    return (grep { $_ < $FRESH } @seeds) ? $AFTER{$IN_FORCE}{$claim} : undef;
+    my ($fresh, $mark) = @{ $AFTER{$IN_FORCE}{$claim} || [0] };
+    return (grep { $_ < $fresh } @seeds) ? $mark : undef;
 }
 
 1;

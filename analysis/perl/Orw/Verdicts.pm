@@ -145,6 +145,7 @@ sub mended {
 # before any update. By KIND: `value` is held against BOUND, to lie at or above (sign 1) or below it; `row` and `told` put it into words.
 my %KIND = (
     lost => { sign => -1, value => sub { $_[1] - $_[0] }, row => 'lost since the base model', told => sub { sprintf 'fell from %.2f to %.2f', @_[ 1, 0 ] } },
+    added => { sign => -1, value => sub { $_[0] - $_[1] }, row => 'added since the base model', told => sub { sprintf 'rose from %.2f to %.2f', @_[ 1, 0 ] } },
     falls => { sign => 1, strict => 1, value => sub { $_[1] - $_[0] }, row => ': fall since the base model', told => sub { sprintf 'went from %.3g to %.3g', @_[ 1, 0 ] } },
     left => { sign => 1, value => sub { $_[1] > 0 ? $_[0] / $_[1] : undef }, row => ', share of the base model\'s', told => sub { sprintf 'is %.0f %% of the base model\'s', 100 * $_[0] / $_[1] } },
     within => { sign => -1, value => sub { $_[1] > 0 ? $_[0] / $_[1] : undef }, row => ', as a multiple of the base model\'s', told => sub { sprintf 'went from %.3g to %.3g', @_[ 1, 0 ] } },
