@@ -52,6 +52,7 @@ my @sweeps = sweeps();
 my $theory = judged('theory', \&theory::claims::judge);
 my @rows = ((map { @{ $_->{judged}{rows} } } @sweeps), @{ $theory->{rows} });
 my @untested = untested(@rows);
+my $of_paper = @untested < @claims || grep { !$_->{own_claims} } @sweeps; # else all is the user's own, and the page is silent on the paper
 push @rows, @untested;
 compare($_) for @rows;
 my $page = html();
@@ -164,10 +165,10 @@ sub html {
     my @parts;
     push @parts, [ $_->{name}, $_->{title}, section_sweep($_) ] for @sweeps;
     push @parts, section_theory();
-    push @parts, section_untested();
+    push @parts, section_untested() if $of_paper;
     push @parts, section_run();
-    push @parts, [ 'rules', 'How verdicts are made', section_rules() ];
-    return page("Reproduction report, profile $profile", summary(), '<nav>',
+    push @parts, [ 'rules', 'How verdicts are made', section_rules() ] if $of_paper;
+    return page(($of_paper ? 'Reproduction report' : 'Experiment report') . ", profile $profile", summary(), '<nav>',
         (map { '<a href="#' . escape($_->[0]) . '">' . escape($_->[1]) . "</a>\n" } @parts), "</nav>\n",
         map { '<section id="' . escape($_->[0]) . '">' . join('', @$_[ 2 .. $#$_ ]) . "</section>\n" } @parts);
 }
@@ -184,11 +185,11 @@ sub summary {
     $seconds += $_->[1] for times_of_stages();
     my %agree;
     $agree{ $_->{agreement} }++ for @rows;
-    my @html = (overview(), "<p>Fan et al., <i>Online Reward-Weighted Fine-Tuning of Flow Matching with Wasserstein Regularization</i>, ICLR 2025 ",
-        "(<a href=\"https://arxiv.org/abs/2502.06061\">arXiv 2502.06061</a>), claim by claim.</p>\n",
-        element('p', "$count{runs} complete runs", $count{copied} ? ", $count{copied} of them published ones that were put beside," : '', (map { " on $_" } sort keys %cpu), $seconds ? sprintf(', %s in all', duration($seconds)) : '',
-            '. Numbers are means over seeds at the last evaluation, with 95 % t intervals.'));
-    push @html, defined $evidence
+    my @html = !$of_paper ? () : (overview(), "<p>Fan et al., <i>Online Reward-Weighted Fine-Tuning of Flow Matching with Wasserstein Regularization</i>, ICLR 2025 ",
+        "(<a href=\"https://arxiv.org/abs/2502.06061\">arXiv 2502.06061</a>), claim by claim.</p>\n");
+    push @html, element('p', "$count{runs} complete runs", $count{copied} ? ", $count{copied} of them published ones that were put beside," : '', (map { " on $_" } sort keys %cpu), $seconds ? sprintf(', %s in all', duration($seconds)) : '',
+            '. Numbers are means over seeds at the last evaluation, with 95 % t intervals.');
+    push @html, !$of_paper ? () : defined $evidence
         ? element('p', "Verdicts are those of the published evidence (results/published); what these runs alone would say stands beside them. ",
             $agree{agrees} || $agree{differs} ? sprintf('Of their numbers %d agree with the published ones of this profile, %d differ.', $agree{agrees} // 0, $agree{differs} // 0)
             : (grep { @{ $_->{others} } } @sweeps) ? 'Whether their numbers agree with the published ones cannot be said.' : $count{copied} ? 'Published runs are among them: there is nothing to agree with.' : 'No numbers of this profile are published.')

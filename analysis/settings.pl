@@ -1,6 +1,6 @@
 #!/usr/bin/env perl
 # settings.pl DATA - what the settings of the runs in DATA are, by their provenance, as a table: the method, the keys that their group sets
-# ("finetune.rate=2.5e-4 adapters=true"), and these as a label for figures ("rate2.5e-4-lora").
+# ("finetune.rate=2.5e-4 adapters=true"), and these as a label for figures ("rate 2.5e-4, lora").
 use strict;
 use warnings;
 use FindBin;
@@ -14,5 +14,5 @@ print "# setting\tmethod\tkeys\tlabel\n";
 for my $run (grep { $_->{complete} && !$seen{ $_->{method} }++ } listed_runs($data)) {
     my $of = setting_of($run->{method}, provenance_of($data, $run));
     my @keys = @{ $of->{keys} };
-    print join("\t", $run->{method}, $of->{method}, join(' ', map { "$_->{key}=$_->{value}" } @keys), join '-', map { $_->{label} } @keys), "\n";
+    print join("\t", $run->{method}, $of->{method}, join(' ', map { "$_->{key}=$_->{value}" } @keys), join ', ', map { $_->{label} =~ s/\A\Q$_->{name}\E(?=\Q$_->{value}\E\z)/$& /r } @keys), "\n";
 }

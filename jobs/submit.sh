@@ -27,7 +27,7 @@ before it. What is complete is not submitted, nor what is still queued or runnin
 FILE.conf is an experiment of your own; its paths and results count from the current folder.
 
 Options
-  --dry-run          print what would be submitted; nothing is submitted or written
+  --dry-run          print what would be submitted; nothing is submitted or written, and SLURM is not needed
   --only EXPERIMENT  one experiment; its figures too
   --out DIR          where results go (default results/PROFILE); job logs in DIR/jobs
   --set KEY=VALUE    override a configuration key of every experiment; may be repeated
@@ -115,6 +115,9 @@ take_own() {
     only=$(name_of_experiment <<< "$only")
 }
 
+# Only a dry run can do without.
+has_slurm() { [ $dry = no ] || command -v sbatch > /dev/null; }
+
 # As sbatch reads it: MINUTES, MINUTES:SECONDS, HOURS:MINUTES:SECONDS, DAYS-HOURS[:MINUTES[:SECONDS]].
 seconds_of() {
     printf '%s\n' "$1" | awk -F '[-:]' '
@@ -142,6 +145,7 @@ check() {
     for experiment in $(experiments); do
         [ -n "$own" ] || [ -x "$bin/$experiment" ] || die "$bin/$experiment: missing, $rebuild"
     done
+    has_slurm || return 0
     for key in sbatch squeue sinfo scancel; do
         command -v $key > /dev/null || die "$key: not found, expected SLURM's programs ($alone runs without SLURM)"
     done
@@ -184,6 +188,8 @@ complete() { # complete EXPERIMENT ARGUMENT...
 
 # One line per queued or running job of ours: its id or its array's, task, what it is for (the comment that submit gives it).
 read_queue() {
+    : > "$scratch/queue"
+    has_slurm || return 0
     squeue --noheader --array --user="$(id -un)" --format='%F|%K|%k' > "$scratch/queue" 2> "$scratch/error" ||
         die "squeue: $(head -n 1 "$scratch/error")"
 }

@@ -22,7 +22,6 @@ method_label() {
     esac
     case $(keys_of "$1") in
         '') printf '%s' "$name" ;;
-        finetune.rate=*) printf '%s, %s' "$name" "$(label_of "$1" | sed 's/^rate/& /')" ;;
         *) printf '%s, %s' "$name" "$(label_of "$1")" ;;
     esac
 }

@@ -10,6 +10,12 @@ orw_status orw_groups_alias(const void *unused, orw_config *config, const char *
                             const char *value, bool *taken) {
     (void)unused;
     if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
+    if (begins_with(key, "runs.") && strchr(key + strlen("runs."), '.')) {
+        const char *name = key + strlen("runs.");
+        const int length = (int)strcspn(name, ".");
+        return orw_error(ORW_ERR_INPUT, "%s: found the section [runs.%.*s], expected [run.%.*s]", origin, length, name,
+                         length, name);
+    }
     if (!begins_with(key, "run.")) return orw_sweep_axis(config, origin, key, value, taken);
     const char *group = key + strlen("run."), *dot = strchr(group, '.');
     char section[KEY] = "run";

@@ -34,6 +34,7 @@ if command -v gnuplot > /dev/null; then
         grep -q "$words" results/mine/report.html
         report $? "the report has: $words"
     done
+    is "$(grep -c -e '>C1[ <]' -e 'published evidence' results/mine/report.html)" 0 "and no verdict on the paper"
     is "$(awk -F '\t' '$1 == "own" && $2 ~ /^(update|count)/ { print $2 "|" $3 "|" $9 "|" $16 }' results/mine/claims.tsv | paste -sd ' ')" \
         "update rises|alpha=0.3|holds|warm count below 8|alpha=0.3|fails|warm" "and claims.tsv has what is claimed"
 fi

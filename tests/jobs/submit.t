@@ -162,6 +162,10 @@ run submit --dry-run
 is "$status:$(printf '%s\n' "$out" | grep -c '^sbatch ')" 0:3 "--dry-run prints three calls"
 [ ! -e out ] && [ ! -e calls ]
 report $? "and does nothing"
+if ! PATH=${PATH#*:} command -v sbatch > /dev/null; then
+    run env PATH="${PATH#*:}" bash "$ORW_ROOT/jobs/submit.sh" smoke --only target_image --out out --partition any --dry-run
+    is "$status:$(printf '%s\n' "$out" | grep -c '^sbatch ')" 0:3 "also where there is no SLURM"
+fi
 
 # ---- the chain
 

@@ -42,6 +42,7 @@ refused() { # refused LINES MESSAGE
     fails "bad.conf:$2" "$2" "$program" bad.conf --out none
 }
 a='[run.a]\nmethod = orw'
+refused '[runs.a]\nmethod = orw' "1: found the section .runs.a., expected .run.a."
 refused "$a\nweight.tua = 1" "3: unknown key 'weight.tua', the nearest one is 'weight.tau'"
 refused "$a\ntau = 1" "3: unknown key 'tau', the nearest one is 'weight.tau'"
 refused "$a\nseeds = 1" "3: unknown key 'seeds', the nearest one is 'seed'"
