@@ -5,6 +5,8 @@
 # `from` is the base model's share, `normalise` is weight.normalise (none by default). Each round learns the minimiser exactly,
 # v* = (E[w u | x_t] + alpha v_ref) / (E[w | x_t] + alpha), and its flow draws the next round's samples. Modes at -c and c on a line:
 # flows on a line keep their order, so that the share above 0 follows from the one starting point that ends between the modes.
+# The mixture (w q + alpha q_ref) / (E[w] + alpha) rests at a smaller share. v* would be its flow only if the W2 term were taken on the base
+# model's paths; it is taken on the policy's.
 function logistic(x) { return x > 700 ? 1 : x < -700 ? 0 : 1 / (1 + exp(-x)) }
 function velocity(x, t,    l, q, p, good, bad) {
     l = 2 * c * t * x / (1 - t) ^ 2
