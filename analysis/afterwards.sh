@@ -12,6 +12,12 @@ image_settings() {
             section ~ /^(sprites|scenes)$/ && made == section && $1 !~ /^(seed|count|noise|held_out.*)$/ { if ($2 == "=" && $3 != "") print "--set\n" section "." $1 "=" $3 }'
 }
 
+# Real scenes among which the runs' prompts have twice the least number, and 8000 or more. Two of n nouns stand in 2 n (n - 1) ways.
+scenes_needed() {
+    run_provenance data.train | awk -v prompts="$(run_provenance prompts.count)" -v least=$least_images '{ n = $3 + 0 }
+        END { count = 2 * least * 2 * n * (n - 1) / (prompts > 0 ? prompts : 1); printf "%d", (count > 8000 ? count : 8000) }'
+}
+
 # measure_afterwards TABLE LEAST COMMAND ARGUMENT...: runs/NAME/TABLE.tsv with what `orw COMMAND` prints of the base model's samples and of the run's,
 # if they are LEAST or more. The column TABLE is the distance. Published runs bring the table with them. Base model, judge and images are the common
 # ones, so runs on a basis of their own are left out.
@@ -32,7 +38,7 @@ measure_afterwards() {
     case $dataset in
         cifar10*) images=cifar10:train ;;
         sprites:*:*) images=${dataset%:*}:8000 ;;
-        'captioned scenes') images=scenes:90001:8000 judge=$results/judge/model.h5 ;;
+        'captioned scenes') images=scenes:90001:$(scenes_needed) judge=$results/judge/model.h5 ;;
         *:*) images=$dataset ;;
         *) images=${dataset%-train}:test ;;
     esac
@@ -49,6 +55,8 @@ measure_afterwards() {
                 while ((getline line < (run "/evaluation.tsv")) > 0) round = line + 0
                 print head "\n" base "\n" round numbers() > file
                 close(file); close(run "/evaluation.tsv") }' "$table.new")
+        ! awk -F '\t' -v least=$least_images '/^#/ { for (i = 1; i <= NF; i++) at[$i] = i; next } $at["images"] < least { few = 1 } END { exit !few }' \
+            "$data/$table.new" || say "skipped $table of some runs: fewer than $least_images real images are like their samples"
     else
         say "skipped the distance to real images that score alike: $(printf '%s' "$reason" | tail -n 1)"
     fi
