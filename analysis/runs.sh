@@ -196,7 +196,7 @@ draw_bands() {
         seeds="Every line: $these"
     fi
     if [ -z "$files" ]; then
-        say "skipped $name: no complete run has $column"
+        say "skipped $name: no complete run of the settings that it shows has $column"
         return 0
     fi
     read -r low high <<< "$(limits_of "$column")"
@@ -228,7 +228,7 @@ draw_pairs() {
         [ -z "$has" ] || styles="$styles $(style_of "$method" "$alpha")"
     done
     if [ -z "$files" ]; then
-        say "skipped $name: no complete run has $xname and $yname"
+        say "skipped $name: no complete run of the settings that it shows has $xname and $yname"
         return 0
     fi
     draw "$root/analysis/pairs.gp" "$name" "$quantity - $dataset, profile $profile" \

@@ -14,7 +14,7 @@ draw_digits() {
     local alphas alpha digit inputs header=$'digit\tbase' line
     mapfile -t alphas < <(alphas_of orw)
     if [ ${#alphas[@]} -eq 0 ] || [ -z "$(base_level digit0)" ]; then
-        say "skipped digits: no complete run has digit0 .. digit9"
+        say "skipped digits: no complete run of the settings that it shows has digit0 .. digit9"
         return 0
     fi
     for alpha in "${alphas[@]}"; do
