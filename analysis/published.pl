@@ -62,7 +62,7 @@ sub claims {
     return unless @lines;
     print "## At a glance\n\nEach [claim](../../analysis/paper/claims.tsv) has a verdict for the paper's loss and one with our ",
         "[control variate](../../docs/methods.md#the-control-variate).\nBehind each stand its profile, the version of its rules and one of the numbers ",
-        "that decide, with its 95 % interval. Profiles differ in more than the loss.\n\n";
+        "that decide, with its 95 % interval. Profiles differ in more than the loss. Of two lines for the same data the upper one counts.\n\n";
     head('claim', 'data', map { loss_in_words($_) } LOSSES);
     for my $line (sort { substr($a->{claim}, 1) <=> substr($b->{claim}, 1) } @lines) {
         line(cell("$line->{claim} $EXAMPLE{ $line->{claim} }[0]"), cell($line->{data}), map { verdict($line->{$_}, $_, @rows) } LOSSES);

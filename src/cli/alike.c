@@ -16,7 +16,8 @@ static const char usage[] =
     "\n"
     "  alike           squared Frechet distance in the classifier's features to the real images, weighted so that\n"
     "                  each class has its share of the samples. Choosing classes is free; drawing badly is not\n"
-    "  images          effective number of real images under these weights\n"
+    "  images          effective number of real images under these weights. Below 100, alike says little:\n"
+    "                  take a larger data set; if that does not help, the samples show nothing that is in it\n"
     "  named           number of samples that show --class\n"
     "  named_variance  variance of the pixels among those samples alone\n"
     "  real_variance   the same among the real images that show it\n"
@@ -30,7 +31,7 @@ static const char usage[] =
     "  --class TEXT       a class of the data set: dog, or \"an image of a dog\"\n"
     "  --set KEY=VALUE    data.size=32, the other keys of data, sprites and scenes (docs/keys.md)\n";
 
-enum { BATCH = 64 };
+enum { BATCH = 64, LEAST_IMAGES = 100 };
 
 typedef struct request {
     orw_cli_scored what;
@@ -151,6 +152,9 @@ static orw_status measure(const observer *self, const seen *real, const orw_data
     if (status == ORW_OK)
         printf("%s\t%d\t%.9g\t%d\t%d\t%.9g\t%.9g\n", path, samples.count, apart, matched ? matched->count : 0,
                samples.named, samples.variance, real->variance);
+    if (status == ORW_OK && (!matched || matched->count < LEAST_IMAGES))
+        orw_warn("%s: %d real images are like these samples, expected %d or more for the distance to tell", path,
+                 matched ? matched->count : 0, LEAST_IMAGES);
     orw_gaussian_destroy(&matched);
     orw_gaussian_destroy(&drawn);
     clear_seen(&samples);

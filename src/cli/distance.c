@@ -74,8 +74,9 @@ static orw_status load_judge(const char *path, const orw_dataset *data, orw_mode
     orw_dictionary *about = NULL;
     ORW_CALL(orw_model_load(path, &judge->network, &judge->values, judge->digest));
     if (orw_classifier_width(judge->network) == 0)
-        return orw_error(ORW_ERR_INPUT, "--judge: %s holds a %s, expected a classifier", path,
-                         orw_network_kind(judge->network));
+        return orw_error(ORW_ERR_INPUT, "--judge: %s holds a %s, expected a classifier%s", path,
+                         orw_network_kind(judge->network),
+                         orw_detector_width(judge->network) ? "; orw alike takes a detector" : "");
     orw_network_shape(judge->network, &height, &width, &channels);
     if (height != data->height || width != data->width || channels != data->channels)
         return orw_error(ORW_ERR_INPUT, "--judge: %s is for images of %d x %d x %d, but those of %s are %d x %d x %d",

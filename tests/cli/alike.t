@@ -33,9 +33,12 @@ mkdir cats
 awk -F '\t' '/ cat / && /left|right/ { print "scenes/" $1 }' scenes/captions.tsv | head -n 150 | xargs cp -t cats
 run "$orw" alike scenes:2:150 folder:cats --dataset scenes:1:2000 --judge scenes-judge
 holds 'alike[2] < 1.5 * alike[1] && images[2] < 280 && images[2] > 150' "to a detector, cats beside something are an eighth of the scenes, and as near as all"
+is "$(grep -c "real images are like" tap.err)" 0 "which are enough"
 near=$(awk 'NR == 2 { print $3 }' tap.out)
 run "$orw" alike scenes:2:150 --dataset scenes:1:1000 --judge scenes-judge --set scenes.object_least=0.3 --set scenes.object_most=0.3
 holds "alike[1] > 3 * $near" "objects of another size are beyond the bound"
+run "$orw" alike scenes:2:20 --dataset scenes:1:60 --judge scenes-judge
+like "$status $err" "^0 .*real images are like these samples, expected 100" "too few real images are warned of"
 fails "--class: .* is a detector" "a class among scenes" "$orw" alike scenes:2:8 --dataset scenes:1:8 --judge scenes-judge --class dog
 
 fails "orw alike: --judge is missing" "no judge" "$orw" alike npy:all.npy --dataset npy:all.npy
