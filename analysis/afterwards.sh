@@ -49,14 +49,13 @@ measure_afterwards() {
         (cd "$data" && awk -F '\t' -v table="$table" -v least=$least_images '
             function numbers(i, text) { for (i = 3; i <= NF; i++) text = text "\t" $i; return text }
             /^#/ { for (i = 1; i <= NF; i++) at[$i] = i; head = "# round" numbers(); next }
-            $at["images"] < least { $at[table] = "nan" }
+            $at["images"] < least { $at[table] = "nan"; few = 1 }
             base == "" { base = 0 numbers(); next }
             { n = split($1, path, "/"); run = "runs/" path[n - 2]; file = run "/" table ".tsv"
                 while ((getline line < (run "/evaluation.tsv")) > 0) round = line + 0
                 print head "\n" base "\n" round numbers() > file
-                close(file); close(run "/evaluation.tsv") }' "$table.new")
-        ! awk -F '\t' -v least=$least_images '/^#/ { for (i = 1; i <= NF; i++) at[$i] = i; next } $at["images"] < least { few = 1 } END { exit !few }' \
-            "$data/$table.new" || say "skipped $table of some runs: fewer than $least_images real images are like their samples"
+                close(file); close(run "/evaluation.tsv") }
+            END { if (few) print "figures: skipped " table " of some runs: fewer than " least " real images are like their samples" }' "$table.new")
     else
         say "skipped the distance to real images that score alike: $(printf '%s' "$reason" | tail -n 1)"
     fi

@@ -14,5 +14,6 @@ print "# setting\tmethod\tkeys\tlabel\n";
 for my $run (grep { $_->{complete} && !$seen{ $_->{method} }++ } listed_runs($data)) {
     my $of = setting_of($run->{method}, provenance_of($data, $run));
     my @keys = @{ $of->{keys} };
-    print join("\t", $run->{method}, $of->{method}, join(' ', map { "$_->{key}=$_->{value}" } @keys), join ', ', map { $_->{label} =~ s/\A\Q$_->{name}\E(?=\Q$_->{value}\E\z)/$& /r } @keys), "\n";
+    my @words = map { $_->{label} eq "$_->{name}$_->{value}" ? "$_->{name} $_->{value}" : $_->{label} } @keys;
+    print join("\t", $run->{method}, $of->{method}, join(' ', map { "$_->{key}=$_->{value}" } @keys), join ', ', @words), "\n";
 }

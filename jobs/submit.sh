@@ -116,7 +116,7 @@ take_own() {
 }
 
 # Only a dry run can do without.
-has_slurm() { [ $dry = no ] || command -v sbatch > /dev/null; }
+uses_slurm() { [ $dry = no ] || command -v sbatch > /dev/null; }
 
 # As sbatch reads it: MINUTES, MINUTES:SECONDS, HOURS:MINUTES:SECONDS, DAYS-HOURS[:MINUTES[:SECONDS]].
 seconds_of() {
@@ -145,7 +145,7 @@ check() {
     for experiment in $(experiments); do
         [ -n "$own" ] || [ -x "$bin/$experiment" ] || die "$bin/$experiment: missing, $rebuild"
     done
-    has_slurm || return 0
+    uses_slurm || return 0
     for key in sbatch squeue sinfo scancel; do
         command -v $key > /dev/null || die "$key: not found, expected SLURM's programs ($alone runs without SLURM)"
     done
@@ -189,7 +189,7 @@ complete() { # complete EXPERIMENT ARGUMENT...
 # One line per queued or running job of ours: its id or its array's, task, what it is for (the comment that submit gives it).
 read_queue() {
     : > "$scratch/queue"
-    has_slurm || return 0
+    uses_slurm || return 0
     squeue --noheader --array --user="$(id -un)" --format='%F|%K|%k' > "$scratch/queue" 2> "$scratch/error" ||
         die "squeue: $(head -n 1 "$scratch/error")"
 }

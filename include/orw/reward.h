@@ -163,6 +163,7 @@ orw_reading orw_reading_of(const orw_caption *caption); /* of two objects in a r
 /* A detector of so many kinds has so many outputs: logits of axis, first and second kind. Of x[count, H*W*C] it says
  * p[count, outputs], the probabilities of each, and said[count], the most probable ones; both may be NULL. */
 int orw_detector_outputs(int kinds);
+int orw_detector_kinds(const orw_network *detector);
 orw_status orw_detector_read(const orw_network *detector, float *values, orw_tape *tape, int count, const float *x,
                              float *p, orw_reading *said);
 /* The same held against captions of two nouns (or, if it is a detector of those, cubes) in a relation,

@@ -42,7 +42,7 @@ typedef struct observer {
     orw_model judge;
     orw_tape *tape;
     int classes, width, wanted; /* wanted: -1 without --class */
-    int answers;                /* a detector's, for each of its two objects; 0: the judge is a classifier */
+    int answers;                /* to a detector an object is one of its kinds, or none; 0: a classifier */
     size_t D;
 } observer;
 
@@ -168,9 +168,8 @@ static orw_status open_observer(const request *asked, const orw_dataset *data, o
     if (self->width == 0)
         return orw_error(ORW_ERR_INPUT, "--judge: %s holds a %s, expected a classifier or a detector", asked->judge,
                          orw_network_kind(self->judge.network));
-    const int outputs = orw_network_outputs(self->judge.network);
-    self->answers = orw_detector_width(self->judge.network) ? (outputs - ORW_AXES) / 2 : 0;
-    self->classes = self->answers ? ORW_AXES * self->answers * self->answers : outputs;
+    self->answers = orw_detector_width(self->judge.network) ? orw_detector_kinds(self->judge.network) + 1 : 0;
+    self->classes = self->answers ? ORW_AXES * self->answers * self->answers : orw_network_outputs(self->judge.network);
     self->D = (size_t)data->height * (size_t)data->width * (size_t)data->channels;
     if (!asked->class_text) return ORW_OK;
     if (self->answers)

@@ -17,7 +17,7 @@ orw_reading orw_reading_of(const orw_caption *caption) {
 int orw_detector_outputs(int kinds) {
     return ORW_AXES + 2 * (kinds + 1);
 }
-static int kinds_of(const orw_network *detector) {
+int orw_detector_kinds(const orw_network *detector) {
     return (orw_network_outputs(detector) - ORW_AXES) / 2 - 1;
 }
 
@@ -37,7 +37,7 @@ static int largest(const float *x, int count) {
 
 orw_status orw_detector_read(const orw_network *detector, float *values, orw_tape *tape, int count, const float *x,
                              float *p, orw_reading *said) {
-    int shape[4] = {count, 0, 0, 0}, kinds = kinds_of(detector), outputs = orw_network_outputs(detector);
+    int shape[4] = {count, 0, 0, 0}, kinds = orw_detector_kinds(detector), outputs = orw_network_outputs(detector);
     const int at[] = {0, ORW_AXES, ORW_AXES + kinds + 1, outputs};
     orw_network_shape(detector, &shape[1], &shape[2], &shape[3]);
     orw_tape_begin(tape, false);
@@ -59,7 +59,7 @@ orw_status orw_detector_read(const orw_network *detector, float *values, orw_tap
 static orw_status reading_of_tokens(const orw_network *detector, const int *tokens, orw_reading *reading) {
     const bool cubes = orw_detector_of_cubes(detector);
     orw_caption caption;
-    ORW_CALL(orw_caption_from_tokens(tokens, kinds_of(detector), &caption));
+    ORW_CALL(orw_caption_from_tokens(tokens, orw_detector_kinds(detector), &caption));
     bool fits = caption.count == 2 && caption.relation[0] != ORW_AND;
     for (int k = 0; k < caption.count; k++) fits = fits && (caption.object[k].noun == ORW_CUBE) == cubes;
     if (!fits)
@@ -76,7 +76,7 @@ static bool same_objects(orw_reading said, orw_reading asked) {
 
 orw_status orw_detect(const orw_network *detector, float *values, orw_tape *tape, int count, const float *x,
                       const int *conditions, float *probability, float *right, float *objects) {
-    int outputs = orw_network_outputs(detector), kinds = kinds_of(detector);
+    int outputs = orw_network_outputs(detector), kinds = orw_detector_kinds(detector);
     float *p = malloc(((size_t)count * (size_t)outputs + 1) * sizeof *p);
     orw_reading *said = malloc(((size_t)count + 1) * sizeof *said);
     orw_status status = p && said ? orw_detector_read(detector, values, tape, count, x, p, said)

@@ -19,4 +19,12 @@ run "$ORW_ROOT/analysis/figures.sh" out plain text_image/prompts
 awk '!/^#/ { alike[++n] = $2; images[n] = $3 } END { exit !(n == 2 && images[1] > 200 && alike[2] > 3 * alike[1]) }' \
     out/figures/data/text_image/runs/orw-alpha0-seed1/alike.tsv
 report $? "ends far beyond the base model's distance from real scenes" || cat tap.out tap.err out/figures/data/text_image/runs/*/alike.tsv
+
+# A large enough bound leaves every distance open, and the figures say so.
+cp -r "$ORW_ROOT/analysis" analysis
+ln -s "$ORW_ROOT/scripts" scripts
+sed -i 's/^least_images=100 /least_images=5000 /; s/.(scenes_needed)/300/' analysis/afterwards.sh
+run env ORW="$BUILD/bin/orw" analysis/figures.sh out plain text_image/prompts
+like "$out" "skipped alike of some runs: fewer than 5000 real images" "too few real scenes are told"
+is "$(tail -n 1 out/figures/data/text_image/runs/orw-alpha0-seed1/alike.tsv | cut -f 2)" nan "and give no distance"
 done_testing
