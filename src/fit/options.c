@@ -87,6 +87,10 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_EVALUATE},
     {"evaluate.trajectory", ORW_BOOL, "", "false", 0, 0, NULL,
      "also measure the distance to v_ref along the policy's own ODE paths", ORW_STAGE_EVALUATE},
+    {"evaluate.trajectory_every", ORW_INT, "rounds", "1", 1, 1e9, NULL,
+     "that distance costs twice the drawing of the samples: measure it only in evaluations after a multiple of so "
+     "many rounds, and in the last",
+     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
     {"samples.every", ORW_INT, "rounds", "20", 0, 1e9, NULL,
      "interval for saving training samples; 0: save only the final evaluation's samples", ORW_STAGE_FINETUNE},
     {"policies.every", ORW_INT, "rounds", "0", 0, 1e9, NULL,

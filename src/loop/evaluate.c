@@ -66,6 +66,12 @@ static orw_status observe(const orw_finetune_setup *setup, orw_tape *tape, const
     return status;
 }
 
+static bool follows_trajectories(const orw_config *config, int round) {
+    if (!orw_config_bool(config, "evaluate.trajectory")) return false;
+    return round % orw_config_int(config, "evaluate.trajectory_every") == 0 ||
+           round == orw_config_int(config, "finetune.rounds");
+}
+
 /* row[orw_evaluation_width] of samples that are drawn and scored. */
 static orw_status measure(const orw_finetune_setup *setup, orw_tape *tape, float *values, orw_evaluation_clock clock,
                           uint64_t seed, const orw_solver *solver, const orw_batch *batch, double *row) {
@@ -73,7 +79,7 @@ static orw_status measure(const orw_finetune_setup *setup, orw_tape *tape, float
     double spread = 0, distance = 0, trajectory = NAN;
     ORW_CALL(observe(setup, tape, batch, &spread, row + ORW_EVALUATION_COMMON));
     ORW_CALL(orw_velocity_distance(setup, tape, values, seed, NULL, batch, &distance));
-    if (orw_config_bool(setup->place->config, "evaluate.trajectory"))
+    if (follows_trajectories(setup->place->config, (int)clock.round))
         ORW_CALL(orw_velocity_distance(setup, tape, values, seed, solver, batch, &trajectory));
     ORW_CALL(orw_summarise_rewards(batch, &reward));
     const double found[] = {EVALUATION(ORW_VALUE)};

@@ -39,6 +39,11 @@ report $? "few of them have a name, by a classifier that is hardly trained: $(va
 # shellcheck disable=SC2086
 "$program" "$config" $tiny --set quality.named=0.0166 --stage rewards --out named > /dev/null 2>&1
 is "$("$BUILD/bin/orw" export named/compression/runs/base/run.h5 evaluation | tail -n 1 | awk '{ print $NF }')" 1 "all have one, where little is asked"
+# shellcheck disable=SC2086
+"$program" "$config" $tiny --set sweep.orw=0 --set sweep.offline= --set finetune.rounds=3 --set evaluate.every=1 --set evaluate.trajectory_every=2 \
+    --out rarely > /dev/null 2>&1
+followed=$(for row in 2 3 4; do number rarely/compression/runs/$run/run.h5 $row distance_trajectory; done | sed 's/^[0-9].*/yes/' | xargs)
+is "$followed" "nan yes yes" "evaluate.trajectory_every: trajectories are followed after every second round, and after the last"
 provenance=$("$BUILD/bin/orw" export --provenance "$results/runs/$run/run.h5")
 like "$provenance" "^data.train.*sprites:1:200 sha256" "the data set is named with its digest"
 like "$provenance" "^data.frechet.*[0-9]" "and how far real images are from real images"

@@ -63,7 +63,7 @@ sub setting_of {
 # A run's file lists the keys that decide it, as run.decides (src/loop/decides.c). These two stand in for the list in files that are older than it:
 # no key is ever added here.
 my $DECIDES = qr/(?:reward\z|(?:reward|advantage|prompts|finetune|weight|behaviour|solver|sampler|evaluate|data|sprites|scenes|base|model|pretrain|lora|sd3|classifier_a|quality|parallel)\.)/;
-my $MEASURED = qr/(?:evaluate\.(?:metrics|rewards|trajectory)|prompts\.others(?:_samples)?|reward\.timeout|data\.directory|(?:model|pretrain|classifier_a)\.log)\z/;
+my $MEASURED = qr/(?:evaluate\.(?:metrics|rewards|trajectory(?:_every)?)|prompts\.others(?:_samples)?|reward\.timeout|data\.directory|(?:model|pretrain|classifier_a)\.log)\z/;
 
 # KEY => mark, of the keys that decide a run: ! where its group sets the key, + where older runs had another value, without such a key; * where
 # it decides data or a model, and the run has some of its own.
