@@ -113,7 +113,7 @@ judge_flow() {
     done
     # shellcheck disable=SC2086
     ${MPIRUN:-} "$build/bin/$program" "$conf" --set solver.kind=midpoint --set solver.steps=12 --set "evaluate.count=$count" $more "$@" \
-        --set pretrain.start=none --set "base.init=$model" --stage rewards --out "$out" >&2 || exit
+        --set pretrain.start=none --set pretrain.teacher=none --set "base.init=$model" --stage rewards --out "$out" >&2 || exit
     measured=$out/$program/$place_measured
     "$orw" export "$measured/run.h5" evaluation > "$out/evaluation.tsv" || exit 2
     "$orw" export --provenance "$measured/run.h5" > "$out/provenance.tsv" || exit 2

@@ -14,7 +14,7 @@ static const char *const stages[] = {ORW_STAGE_BASE, ORW_STAGES_OF_RUN, RESULTS_
 static orw_status check_program(const orw_program *program) {
     if (!orw_program_stage(program, "finetune"))
         return orw_error(ORW_ERR_INPUT, "--stage: theory has no stages; expected all, or nothing");
-    static const char *const given[] = {"base.init", "pretrain.start"};
+    static const char *const given[] = {"base.init", "pretrain.start", "pretrain.teacher"};
     for (size_t i = 0; i < sizeof given / sizeof *given; i++)
         if (orw_model_is_given(program->config, given[i]))
             return orw_error(ORW_ERR_INPUT, "%s: found '%s', expected none: theory pre-trains its own fields", given[i],

@@ -2,8 +2,8 @@
  * paired by minibatch optimal transport (Tong et al. 2024), t uniform or logit-normal (Esser et al. 2024). */
 #include "flow_matching.h"
 #include "orw/diffusion.h"
+#include "orw/local.h"
 
-#include <stdio.h>
 #include <string.h>
 
 orw_flow_law orw_flow_law_read(const orw_config *config) {
@@ -18,6 +18,12 @@ bool orw_flow_shard_open(orw_tape *tape, int count, size_t D, int condition_widt
     shard->x1 = orw_tape_scratch(tape, (size_t)count * D * sizeof *shard->x1);
     if (conditions) shard->conditions = orw_tape_scratch(tape, conditions * sizeof *shard->conditions);
     return shard->stream && shard->x1 && (shard->conditions || !conditions);
+}
+
+/* A failure becomes the tape's. */
+static bool succeeded(orw_tape *tape, orw_status status) {
+    if (status != ORW_OK) orw_tape_fail(tape, status, "%s", ORW_FORMAT("%s", orw_error_text()));
+    return status == ORW_OK;
 }
 
 /* The samples from `first` on under its condition that have no partner yet, in members[]; how many. */
@@ -57,11 +63,7 @@ static bool pair(const orw_flow_shard *shard, bool optimal, orw_tape *tape, cons
         if (partner[i] < 0)
             status = pair_alike(alike(shard, partner, i, members), shard->D, members, x0, shard->x1, room, members + n,
                                 partner);
-    if (status == ORW_OK) return members && room;
-    char text[512];
-    snprintf(text, sizeof text, "%s", orw_error_text());
-    orw_tape_fail(tape, status, "%s", text);
-    return false;
+    return succeeded(tape, status) && members && room;
 }
 
 orw_tensor *orw_flow_matching(const orw_flow_shard *shard, const orw_field *field, const orw_flow_law *law,
@@ -78,6 +80,9 @@ orw_tensor *orw_flow_matching(const orw_flow_shard *shard, const orw_field *fiel
         float *x = xt + (size_t)i * D;
         orw_path_between(D, t[i], x, shard->x1 + (size_t)partner[i] * D, x, u + (size_t)i * D);
     }
+    if (shard->teacher && !succeeded(tape, orw_teacher_answer(shard->teacher, shard->lesson, shard->first, count, t, xt,
+                                                              shard->conditions, u)))
+        return NULL;
     orw_tensor *v = orw_field_velocity(field, tape, gradient, count, t, xt, shard->conditions);
     if (!v) return NULL;
     orw_tensor *e = orw_squared_error(tape, v, orw_tape_view(tape, u, NULL, v->rank, v->shape));

@@ -3,6 +3,7 @@
 #define ORW_FIT_FLOW_MATCHING_H
 
 #include "orw/fit.h"
+#include "teacher.h"
 
 /* How noise and data are paired and how t is drawn: pretrain.coupling, pretrain.time, .time_mean, .time_scale. */
 typedef struct orw_flow_law {
@@ -18,6 +19,10 @@ typedef struct orw_flow_shard {
     orw_stream *stream; /* [count] */
     float *x1;          /* [count, D] */
     int *conditions;    /* [count, condition_width]; NULL: no conditions */
+    /* Unless NULL, its velocity takes the place of u; the shard is then the part of `lesson` from `first` on. */
+    orw_teacher *teacher;
+    int64_t lesson;
+    int first;
 } orw_flow_shard;
 /* Scratch memory of the tape. False: exhausted (sticky in the tape). */
 bool orw_flow_shard_open(orw_tape *tape, int count, size_t D, int condition_width, orw_flow_shard *shard);

@@ -38,6 +38,13 @@ const orw_option orw_pretrain_options[] = {
      "a model to continue pre-training from, named as for base.init; its architecture replaces model.*. Empty or none: "
      "start from random weights",
      ORW_INCIDENTAL},
+    {"pretrain.teacher", ORW_TEXT, "", "", 0, 0, NULL,
+     "a model to distil, named as for base.init: its velocity is the target, and the data only say where it is asked. "
+     "Empty or none: the target is x1 - x0",
+     ORW_INCIDENTAL},
+    {"pretrain.passes", ORW_INT, "", "1", 1, 1000, NULL,
+     "with a teacher: each block of 32 batches is learnt so often, and the teacher is asked once for it",
+     ORW_STAGE_LATER ORW_STAGE_BASE},
     {"pretrain.log", ORW_INT, "updates", "50", 1, 1e9, NULL, "between rows of the metrics", ORW_STAGE_BASE},
     OPTIMISER_OPTIONS("pretrain", ORW_STAGE_BASE, "1e-3", "100", "1", "0", "0.999", "0.05"),
     INIT_OPTION("base.init", "pre-training (orw import makes one of a PyTorch checkpoint)"),

@@ -1,6 +1,6 @@
 /* pretrain.c - conditional flow matching on a data set, or on a distribution that can be drawn from at will: the model
  * that fine-tuning starts from and is held near to. It may also come from elsewhere (base.init), or go on from there
- * (pretrain.start). */
+ * (pretrain.start), or learn another model's velocity (pretrain.teacher). */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -9,6 +9,7 @@
 #include "flow_matching.h"
 #include "initial_model.h"
 #include "orw/fit.h"
+#include "orw/local.h"
 #include "orw/store.h"
 
 /* What the samples are like. */
@@ -29,12 +30,20 @@ typedef struct pretraining {
     double dropout; /* share of the samples that lose their condition */
     bool flip, foresees;
     int64_t update;
+    orw_teacher *teacher; /* NULL: none */
 } pretraining;
+
+static const char key_of_start[] = "pretrain.start", key_of_teacher[] = "pretrain.teacher";
+
+/* Which batch the update learns from: a new one, unless a teacher's lesson is repeated. */
+static int64_t batch_of(const pretraining *self) {
+    return self->teacher ? orw_teacher_lesson(self->teacher, self->update) : self->update;
+}
 
 /* Sample `index` of the update, and the stream that its t and x0 come from. */
 static void draw_from_data(pretraining *self, int index, orw_stream *stream, float *x1, int *conditions) {
     const orw_dataset *data = self->data;
-    int image = orw_order_at(&self->order, self->update, index), width = self->shape.condition_width;
+    int image = orw_order_at(&self->order, batch_of(self), index), width = self->shape.condition_width;
     bool mirrored = self->flip && orw_stream_below(stream, 2);
     orw_dataset_image(data, image, mirrored, x1);
     if (data->conditions && conditions)
@@ -44,7 +53,7 @@ static void draw_from_data(pretraining *self, int index, orw_stream *stream, flo
 }
 
 static void draw_fresh(const pretraining *self, int index, float *x1, int *conditions) {
-    orw_stream stream = orw_stream_open(self->seed, ORW_PURPOSE_DATA, (uint32_t)self->update, (uint32_t)index);
+    orw_stream stream = orw_stream_open(self->seed, ORW_PURPOSE_DATA, (uint32_t)batch_of(self), (uint32_t)index);
     self->generator->draw(self->generator->context, &stream, x1, conditions);
 }
 
@@ -56,11 +65,12 @@ static orw_tensor *flow_matching_loss(void *context, orw_tape *tape, float *grad
     int width = shape->condition_width;
     orw_flow_shard shard;
     if (!orw_flow_shard_open(tape, count, D, width, &shard)) return NULL;
+    shard.teacher = self->teacher, shard.lesson = batch_of(self), shard.first = first;
     for (int i = 0; i < count; i++) {
         orw_stream *stream = &shard.stream[i];
         float *x1 = shard.x1 + (size_t)i * D;
         int *conditions = width ? shard.conditions + (size_t)i * (size_t)width : NULL;
-        *stream = orw_stream_open(self->seed, ORW_PURPOSE_PRETRAIN, (uint32_t)self->update, (uint32_t)(first + i));
+        *stream = orw_stream_open(self->seed, ORW_PURPOSE_PRETRAIN, (uint32_t)batch_of(self), (uint32_t)(first + i));
         if (self->data)
             draw_from_data(self, first + i, stream, x1, conditions);
         else
@@ -113,6 +123,19 @@ static orw_status check_shards(const orw_config *config) {
                      shards, batch, batch / 2);
 }
 
+static int conditions_known(const orw_network *network) {
+    return orw_network_condition_width(network) ? orw_network_condition_values(network) : 0;
+}
+
+/* Of a teacher without conditions the student would learn to ignore its own. */
+static orw_status check_student(const orw_network *teacher, const orw_network *student) {
+    const int width[] = {orw_network_condition_width(teacher), orw_network_condition_width(student)};
+    if (width[0] == width[1] && conditions_known(teacher) == conditions_known(student)) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: it knows %d %s, the model to train %d %s; expected the same", key_of_teacher,
+                     conditions_known(teacher), width[0] > 1 ? "words" : "classes", conditions_known(student),
+                     width[1] > 1 ? "words" : "classes");
+}
+
 /* The network says whether it wants conditions; the data must have them. */
 static orw_status check(void *context) {
     pretraining *self = context;
@@ -121,6 +144,7 @@ static orw_status check(void *context) {
     if (wanted && wanted != self->shape.condition_width)
         return orw_error(ORW_ERR_INPUT, "the %s takes a condition of %d integers, but the data have %d per sample",
                          orw_network_kind(network), wanted, self->shape.condition_width);
+    if (self->teacher) ORW_CALL(check_student(self->teacher->model.network, network));
     self->shape.condition_width = wanted;
     if (self->law.optimal) ORW_CALL(check_shards(self->config));
     check_coupling(self, self->law.optimal);
@@ -168,8 +192,6 @@ orw_type orw_model_precision(const orw_config *config) {
     return precision;
 }
 
-static const char key_of_start[] = "pretrain.start";
-
 /* Does it read the captions that the settings' own network would? */
 static orw_status check_captions(const orw_fit_recipe *recipe, const char *path, const orw_network *network) {
     orw_network *fitted = NULL;
@@ -216,16 +238,15 @@ static orw_status check_start(const pretraining *self, const orw_fit_recipe *rec
                      taken, classes);
 }
 
-/* A start that its own result would replace is another one at every call. */
-static orw_status check_elsewhere(const orw_place *place, const char *path) {
+/* A model that the result would replace is another one at every call. */
+static orw_status check_elsewhere(const orw_place *place, const char *key, const char *path) {
     char result[ORW_PATH];
     struct stat start, found;
     ORW_CALL(orw_place_path(place, "model.h5", result, sizeof result));
     if (stat(path, &start) != 0 || stat(result, &found) != 0 || start.st_dev != found.st_dev ||
         start.st_ino != found.st_ino)
         return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: %s is what is made here, expected another --out or a copy of it", key_of_start,
-                     path);
+    return orw_error(ORW_ERR_INPUT, "%s: %s is what is made here, expected another --out or a copy of it", key, path);
 }
 
 /* What the fit depends on: where it begins, and not the keys of a network that it does not make. Caller frees; NULL: no
@@ -252,7 +273,7 @@ static orw_status go_on(const orw_fit *from_nothing, const orw_fit_recipe *recip
     orw_fit fit = *from_nothing;
     orw_status status = orw_given_load(place.config, key_of_start, path, &start);
     if (status == ORW_OK) status = check_start(recipe->context, recipe, path, start.network);
-    if (status == ORW_OK) status = check_elsewhere(&place, path);
+    if (status == ORW_OK) status = check_elsewhere(&place, key_of_start, path);
     if (status == ORW_OK && !place.foresees) status = tell_classes(&place);
     char *identity = status == ORW_OK ? identity_from(place.identity, start.digest) : NULL;
     if (status == ORW_OK && !identity) status = orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
@@ -265,6 +286,56 @@ static orw_status go_on(const orw_fit *from_nothing, const orw_fit_recipe *recip
     }
     free(identity);
     orw_model_clear(&start);
+    return status;
+}
+
+static orw_status begin(const orw_fit *fit, const orw_fit_recipe *recipe, orw_model *model) {
+    return (orw_model_is_given(fit->place->config, key_of_start) ? go_on : orw_fit_or_load)(fit, recipe, model);
+}
+
+/* Under other names a class would silently be another one. */
+static orw_status check_teacher(const orw_place *place, const pretraining *self, const char *path) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *origin = NULL;
+    const orw_network *network = self->teacher->model.network;
+    ORW_CALL(check_shape(&self->shape, key_of_teacher, path, network));
+    ORW_CALL(check_elsewhere(place, key_of_teacher, path));
+    if (!orw_network_condition_width(network)) return ORW_OK;
+    ORW_CALL(orw_dictionary_create(&origin));
+    ORW_CALL(orw_given_about(place->config, key_of_teacher, origin));
+    const char *learnt = orw_dictionary_get(origin, "data.classes");
+    const char *asked = place->about ? orw_dictionary_get(place->about, "data.classes") : NULL;
+    if (learnt && asked && !orw_classes_same(learnt, asked))
+        return orw_error(ORW_ERR_INPUT, "%s: %s knows the classes %.300s, expected %.300s", key_of_teacher, path,
+                         learnt, asked);
+    if (self->dropout > 0 && orw_always_conditioned(origin))
+        return orw_error(ORW_ERR_INPUT,
+                         "pretrain.condition_dropout: found %g, but %s never saw a sample without its condition; "
+                         "expected 0",
+                         self->dropout, path);
+    return ORW_OK;
+}
+
+/* The result depends on the teacher's numbers, wherever they lie. */
+static orw_status distil(const orw_fit *untaught, const orw_fit_recipe *recipe, orw_model *model) {
+    ORW_LOCAL(orw_teacher_close) orw_teacher teacher = {.tape = NULL};
+    ORW_LOCAL(orw_free) char *identity = NULL;
+    char path[ORW_PATH];
+    pretraining *self = recipe->context;
+    orw_place place = *untaught->place;
+    orw_fit fit = *untaught;
+    self->teacher = &teacher;
+    orw_status status = orw_teacher_open(place.config, key_of_teacher, path, &teacher);
+    if (status == ORW_OK) status = check_teacher(&place, self, path);
+    if (status == ORW_OK &&
+        asprintf(&identity, "%s%s = %s\n", place.identity, key_of_teacher, teacher.model.digest) < 0) {
+        identity = NULL;
+        status = orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
+    }
+    place.identity = identity;
+    fit.place = &place;
+    status = orw_comm_agree(place.comm, status);
+    if (status == ORW_OK) status = begin(&fit, recipe, model);
+    self->teacher = NULL;
     return status;
 }
 
@@ -285,11 +356,12 @@ static orw_status run(const orw_place *place, pretraining *self, orw_model *mode
                          .context = self,
                          .update = &self->update};
     const orw_fit_recipe recipe = {self, &self->field, describe, check, accept, NULL};
-    if (!orw_model_is_given(config, key_of_start)) return orw_fit_or_load(&fit, &recipe, model);
-    if (!orw_model_is_given(config, fit.init)) return go_on(&fit, &recipe, model);
+    const bool taught = orw_model_is_given(config, key_of_teacher);
+    const char *const key = taught ? key_of_teacher : key_of_start;
+    if (!orw_model_is_given(config, key) || !orw_model_is_given(config, fit.init))
+        return (taught ? distil : begin)(&fit, &recipe, model);
     return orw_error(ORW_ERR_INPUT, "%s: found '%s' beside %s = %s, with which nothing is trained; expected %s = none",
-                     key_of_start, orw_config_text(config, key_of_start), fit.init, orw_config_text(config, fit.init),
-                     fit.init);
+                     key, orw_config_text(config, key), fit.init, orw_config_text(config, fit.init), fit.init);
 }
 
 orw_status orw_pretrain(const orw_place *place, const orw_dataset *data, orw_model *model) {

@@ -30,7 +30,7 @@ static bool reaches(const orw_option *option, const char *sub, const char *stage
     if (strstr(stages, ORW_STAGE_EVALUATE) || orw_option_decides(option, ORW_STAGE_DATA)) return true;
     if (orw_option_decides(option, NULL)) return orw_option_decides(option, stages);
     if (ends_with(option->key, ".init")) return strcmp(option->key, ORW_FORMAT("%s.init", sub)) == 0;
-    return strcmp(option->key, "pretrain.start") == 0 ? strcmp(sub, "base") == 0 : option->type == ORW_TEXT;
+    return begins_with(option->key, "pretrain.") ? strcmp(sub, "base") == 0 : option->type == ORW_TEXT;
 }
 
 void orw_label_append(char *label, size_t capacity, const char *name, const char *value) {

@@ -15,7 +15,7 @@ fails "mixture.alphas.*1,2" "alphas that do not start at 0" "$program" "$config"
 fails "minimiser.alphas" "likewise for T3" "$program" "$config" --set theory.tests=T3 --set minimiser.alphas=1
 fails "theory.sigma.*-1" "a negative deviation" "$program" "$config" --set theory.sigma=-1
 
-for key in base.init pretrain.start; do
+for key in base.init pretrain.start pretrain.teacher; do
     fails "$key.*model.h5" "$key: a base from elsewhere" "$program" "$config" --set $key=model.h5
 done
 fails "--stage" "a stage, which theory has none of" "$program" "$config" --stage base

@@ -1,0 +1,27 @@
+/* teacher.h - private: a flow whose velocity is the target of pre-training (pretrain.teacher). */
+#ifndef ORW_FIT_TEACHER_H
+#define ORW_FIT_TEACHER_H
+
+#include "orw/fit.h"
+
+/* A lesson is one global batch of points (t, x_t) with the teacher's velocity there. Lessons come in blocks, and a
+ * block is learnt pretrain.passes times. Answers are only a cache: no checkpoint holds them. */
+enum { ORW_LESSONS_IN_BLOCK = 32 };
+typedef struct orw_teacher {
+    orw_model model;
+    orw_tape *tape;
+    int passes, batch;
+    size_t D;
+    float *answer;     /* [lessons kept, batch, D] */
+    int64_t *answered; /* [lessons kept, batch]: at a shard's first sample, 1 + the lesson that its answers are of */
+} orw_teacher;
+
+/* path[ORW_PATH] is where the key's model was found. Close it, after a failure too. Not collective. */
+orw_status orw_teacher_open(const orw_config *config, const char *key, char *path, orw_teacher *teacher);
+void orw_teacher_close(orw_teacher *teacher);
+int64_t orw_teacher_lesson(const orw_teacher *teacher, int64_t update);
+/* v[count, D] at the samples [first, first + count) of a lesson, which are the same whenever it is asked. */
+orw_status orw_teacher_answer(orw_teacher *teacher, int64_t lesson, int first, int count, const float *t,
+                              const float *xt, const int *conditions, float *v);
+
+#endif

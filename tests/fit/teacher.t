@@ -1,0 +1,91 @@
+# teacher.t - pretrain.teacher: the target is the teacher's velocity at the very point, also when a batch is learnt again.
+# shellcheck disable=SC2086 # commands are words
+. "$ORW_ROOT/tests/tap.sh"
+
+orw=$BUILD/bin/orw
+cat > small.conf <<'END'
+reward = brightness
+[data]
+set = sprites:1:96
+size = 8
+[model]
+channels = 8
+multipliers = 1
+blocks = 1
+groups = 4
+attention_resolutions = 4
+[pretrain]
+updates = 100
+batch = 8
+warmup = 5
+rate = 5e-3
+log = 1
+flip = true
+[parallel]
+shards = 2
+[checkpoint]
+updates = 10
+END
+base="$BUILD/bin/finetune small.conf --stage base"
+taught="$base --set pretrain.teacher=./teacher.h5 --set pretrain.passes=2 --set pretrain.seed=2"
+digest() { "$orw" info "$1/finetune/base/model.h5" | sed -n 's/^  parameters@xxh64  *//p'; }
+losses() { "$orw" export "$1/finetune/base/run.h5" metrics | awk -F '\t' '!/^#/ { print $3 }' | sed -n "$2p"; } # OUT LINES
+mean() { losses "$@" | awk '{ sum += $1 } END { print sum / NR }'; }
+
+run $base --out plain
+is "$status" 0 "a teacher is trained: $(tail -n 1 tap.err)"
+cp plain/finetune/base/model.h5 teacher.h5
+
+run $taught --set pretrain.start=./teacher.h5 --out itself
+is "$status $(losses itself 1,100 | sort | uniq -c | xargs)" "0 100 0" "its own copy has no loss, in any pass of any block"
+
+run $taught --set pretrain.rate=0 --out still
+is "$(losses still 33,64)" "$(losses still 1,32)" "the second pass has the batches of the first"
+is "$({ losses still 1,32; losses still 65,96; } | sort -u | wc -l)" 64 "and the next block has new ones"
+
+run $taught --out student
+awk "BEGIN { exit !($(mean student 65,96) < $(mean still 65,96) / 3) }"
+report $? "a student learns: on new batches its loss is $(mean student 65,96), without learning $(mean still 65,96)"
+
+if command -v mpirun > /dev/null; then
+    $ORW_MPIRUN -n 2 $taught --out two > two.log 2>&1
+    is "$(digest two)" "$(digest student)" "two ranks give the bits of one"
+else
+    skip "mpirun is not installed"
+fi
+
+long="$taught --set pretrain.updates=600 --set pretrain.passes=20"
+run $long --out whole
+$long --out stopped > stopped.log 2>&1 &
+until [ -e stopped/finetune/base/checkpoint.h5 ] || ! kill -0 $! 2> /dev/null; do sleep 0.01; done
+kill -TERM $!
+wait $!
+is $? 75 "a signal stops it within a block"
+run $long --out stopped
+is "$(digest stopped)" "$(digest whole)" "it goes on to the same bits, though the teacher's answers were lost"
+
+cp student/finetune/base/model.h5 other.h5
+mv teacher.h5 moved.h5
+run $taught --set pretrain.teacher=./moved.h5 --out student
+unlike "$err" "other settings" "a teacher that has moved is the same"
+cp other.h5 teacher.h5
+run $taught --out student
+like "$err" "student/finetune/base was made with other settings" "another one under the same name is not"
+
+fails "pretrain.teacher: .*digits.h5 models 28x28x1 .*expected 8x8x3" "a teacher of other images" $base --set pretrain.teacher=digits --out bad
+fails "pretrain.teacher: .*classifier.*expected a flow model" "one that is no flow" $base --set pretrain.teacher=mnist-classifier_a --out bad
+fails "pretrain.teacher: nobody.h5: not found" "one that is not there" $base --set pretrain.teacher=nobody --out bad
+fails "pretrain.teacher: it knows 0 classes, the model to train 60 classes" "one without the student's classes" $taught --set model.classes=60 --out bad
+fails "pretrain.teacher: found './teacher.h5' beside base.init" "a teacher where nothing is trained" $taught --set base.init=./moved.h5 --out bad
+fails "pretrain.teacher: plain/finetune/base/model.h5 is what is made here" "one that its student would replace" \
+    $base --set pretrain.teacher=plain/finetune/base/model.h5 --out plain
+
+run $base --set model.classes=60 --set pretrain.updates=20 --out classes
+cp classes/finetune/base/model.h5 teacher.h5
+run $taught --set model.classes=60 --set pretrain.start=./teacher.h5 --set pretrain.updates=40 --out classes-itself
+is "$status $(losses classes-itself 1,40 | sort -u)" "0 0" "a teacher of classes is asked under each sample's"
+fails "pretrain.condition_dropout: found 0.1, but .* never saw a sample without" "but not for what it never learnt" \
+    $taught --set model.classes=60 --set pretrain.condition_dropout=0.1 --out bad
+is "$(find bad -name '*.h5*')" "" "nothing was written with bad teachers"
+
+done_testing
