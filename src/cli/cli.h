@@ -7,6 +7,7 @@
 
 int orw_cli_bench(int argc, char **argv);
 int orw_cli_alike(int argc, char **argv);
+int orw_cli_condition(int argc, char **argv);
 int orw_cli_distance(int argc, char **argv);
 int orw_cli_export(int argc, char **argv);
 int orw_cli_export_weights(int argc, char **argv);

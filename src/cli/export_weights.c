@@ -7,6 +7,7 @@
 #include "cli.h"
 #include "diffusers.h"
 #include "images.h"
+#include "orw/labels.h"
 
 static const char usage[] =
     "usage: orw export-weights MODEL.h5 OUT.safetensors [--adapters | --peft | --merge] [--config CONFIG.json] [--base "
@@ -19,7 +20,8 @@ static const char usage[] =
     "\n"
     "With OUT/ in place of a file, a UNet2DModel becomes a folder for diffusers' DDPMPipeline.from_pretrained.\n"
     "The weights are the ones that the suite samples from: model.h5 and policy.h5 hold moving averages (pretrain.ema,\n"
-    "behaviour.ema), unless these keys were 0.\n"
+    "behaviour.ema), unless these keys were 0. The prompts of orw condition become class labels, in their order from "
+    "0.\n"
     "\n"
     "  --adapters     of a model with low-rank adapters (LoRA) these alone, in diffusers' names; alpha/rank\n"
     "                 is multiplied into them, so they have their strength whether or not a reader looks for alpha\n"
@@ -83,11 +85,12 @@ static orw_status check_adapters(const request *r, const orw_network *network) {
     return orw_error(ORW_ERR_INPUT, "%s: no adapters found in the model, expected key lora_rank", option);
 }
 
-/* The plain network in the adapted one's place. */
+/* The plain network in place of one with adapters or texts. */
 static orw_status merge(orw_network **network, float **values) {
     orw_network *base = NULL;
     float *base_values = NULL;
-    ORW_CALL(orw_network_merge(*network, *values, &base, &base_values));
+    ORW_CALL((orw_network_has_texts(*network) ? orw_network_fold_texts : orw_network_merge)(*network, *values, &base,
+                                                                                            &base_values));
     free(*values);
     orw_network_destroy(network);
     *network = base;
@@ -119,7 +122,8 @@ static orw_status export_weights(const request *r) {
     ORW_TRY(status, orw_dictionary_create(&metadata), done);
     ORW_TRY(status, orw_run_file_provenance(r->path, provenance), done);
     ORW_TRY(status, describe(provenance, digest, metadata), done);
-    if (r->merge) ORW_TRY(status, merge(&network, &values), done);
+    const bool merges = r->merge || orw_network_has_texts(network);
+    if (merges) ORW_TRY(status, merge(&network, &values), done);
     ORW_TRY(status, write_files(r, network, values, metadata), done);
     if (r->adapters || r->peft)
         printf("%s: adapters of rank %d, of the model with digest %s\n", r->out, orw_network_adapter_rank(network),
@@ -127,7 +131,7 @@ static orw_status export_weights(const request *r) {
     else
         printf("%s: %s, %d tensors, %zu parameters, %s %s\n", r->out, orw_network_kind(network),
                orw_network_parameter_count(network), orw_network_numel(network),
-               r->merge ? "merged from digest" : "digest", digest);
+               merges ? "merged from digest" : "digest", digest);
 done:
     orw_dictionary_destroy(&metadata);
     orw_dictionary_destroy(&provenance);

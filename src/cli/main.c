@@ -24,6 +24,7 @@ static const command commands[] = {
     {"grid", orw_cli_grid, "contact sheet (PNG) of a samples file or a data set"},
     {"import", orw_cli_import, "a PyTorch checkpoint (safetensors) as a model file"},
     {"import-prompts", orw_cli_import_prompts, "prompts, in words or encoded, as a table for Stable Diffusion 3"},
+    {"condition", orw_cli_condition, "give a model without classes an input for prompts, to be learnt from a reward"},
     {"round", orw_cli_round, "a model file of half the size, its numbers rounded to bfloat16"},
     {"sample", orw_cli_sample, "draw samples from a saved flow model"},
     {"score", orw_cli_score, "score a data set's images, one line each"},

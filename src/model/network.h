@@ -85,6 +85,19 @@ int orw_network_add_table(orw_network *network, const char *name, int rank, cons
 /* NAME [1, extent extent, width], not trained: waves over places 0, base/extent, .. along both sides. */
 int orw_network_add_positions(orw_network *network, const char *name, int extent, int width, int base);
 
+/* ---- class labels of a U-Net (labels.c) ---- */
+
+#define ORW_LABEL_KEYS "text_width", "text_encoder"
+typedef struct orw_labels {
+    int table, map; /* numbers of weights; -1: none */
+} orw_labels;
+/* For network->condition_values labels, if any: NAME.weight [labels, width], or with these keys the texts and their
+ * map. */
+orw_status orw_labels_add(orw_network *network, const orw_dictionary *given, const char *name, int width,
+                          orw_labels *labels);
+/* e[B, width] plus what the samples' labels add to it. */
+orw_tensor *orw_pass_labels(const orw_pass *pass, const orw_labels *labels, const orw_input *in, orw_tensor *e);
+
 /* ---- descriptions: read a key, check its range, enter it in the canonical description ---- */
 
 orw_status orw_describe_int(orw_network *network, const orw_dictionary *given, const char *key, int fallback,

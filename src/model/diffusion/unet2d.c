@@ -86,9 +86,7 @@ static orw_tensor *embed(const orw_pass *pass, const unet2d *u, const orw_input 
     const int batch = in->x->shape[0];
     orw_tensor *e = orw_pass_linear(pass, step_features(tape, u, batch, at), u->time_in);
     e = orw_pass_linear(pass, orw_silu(tape, e), u->time_out);
-    if (u->labels != ABSENT)
-        e = orw_add(tape, e, orw_embedding(tape, orw_pass_parameter(pass, u->labels), in->conditions, batch));
-    return orw_silu(tape, e);
+    return orw_silu(tape, orw_pass_labels(pass, &u->labels, in, e));
 }
 
 /* What diffusers' network gives for h, which is released. A skip connection is a second name of a layer's output. */

@@ -26,7 +26,8 @@ typedef struct unet2d {
     int features, frequency_shift, groups, padding;
     bool cosines_first, centres, scale_shift;
     float eps;
-    int time_in, time_out, labels, norm_out, conv_out; /* numbers of weights */
+    int time_in, time_out, norm_out, conv_out; /* numbers of weights */
+    orw_labels labels;
     int layers;
     layer layer[MOST_LAYERS];
 } unet2d;

@@ -33,6 +33,7 @@ const char *const orw_unet2d_keys[] = {"height",
                                        "resnet_time_scale_shift",
                                        "class_embed_type",
                                        "num_classes",
+                                       ORW_LABEL_KEYS,
                                        ORW_SCHEDULE_KEYS,
                                        NULL};
 
@@ -261,7 +262,7 @@ orw_status orw_unet2d_build(orw_network *network, const orw_dictionary *given) {
     u->time_in = orw_network_add_linear(network, "time_embedding.linear_1", u->features, b.embedding, ORW_INIT_UNIFORM);
     u->time_out =
         orw_network_add_linear(network, "time_embedding.linear_2", b.embedding, b.embedding, ORW_INIT_UNIFORM);
-    u->labels = b.classes ? orw_network_add_embedding(network, "class_embedding", b.classes, b.embedding) : ABSENT;
+    ORW_CALL(orw_labels_add(network, given, "class_embedding", b.embedding, &u->labels));
     for (int i = 0; i < b.levels; i++) add_block(&b, false, i);
     if (!b.no_middle) add_middle(&b);
     for (int i = 0; i < b.levels; i++) add_block(&b, true, i);

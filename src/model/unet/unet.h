@@ -47,7 +47,8 @@ typedef struct unet {
     float eps, max_period;
     bool scale_shift, updown, grouped_attention;
     /* the network */
-    int time_in, time_out, labels, norm_out, conv_out; /* numbers of weights */
+    int time_in, time_out, norm_out, conv_out; /* numbers of weights */
+    orw_labels labels;
     int inputs, outputs;
     block *input, *output;
     block middle;

@@ -27,6 +27,7 @@ const char *const orw_unet_keys[] = {"in_channels",
                                      "use_new_attention_order",
                                      "class_cond",
                                      "num_classes",
+                                     ORW_LABEL_KEYS,
                                      "dropout",
                                      "groups",
                                      "group_norm_eps",
@@ -307,11 +308,11 @@ static orw_status add_outputs(orw_network *network, unet *u, const int *pushed) 
     return ORW_OK;
 }
 
-static orw_status add_everything(orw_network *network, unet *u, int *pushed) {
+static orw_status add_everything(orw_network *network, const orw_dictionary *given, unet *u, int *pushed) {
     int width = 4 * u->base;
     u->time_in = orw_network_add_linear(network, "time_embed.0", u->base, width, ORW_INIT_UNIFORM);
     u->time_out = orw_network_add_linear(network, "time_embed.2", width, width, ORW_INIT_UNIFORM);
-    if (u->classes) u->labels = orw_network_add_embedding(network, "label_emb", u->classes, width);
+    ORW_CALL(orw_labels_add(network, given, "label_emb", width, &u->labels));
     ORW_CALL(add_inputs(network, u, pushed));
     ORW_CALL(add_middle(network, u));
     ORW_CALL(add_outputs(network, u, pushed));
@@ -331,7 +332,7 @@ orw_status orw_unet_build(orw_network *network, const orw_dictionary *given) {
     u->input = calloc((size_t)u->inputs, sizeof *u->input);
     u->output = calloc((size_t)u->outputs, sizeof *u->output);
     int *pushed = calloc((size_t)u->inputs, sizeof *pushed);
-    orw_status status = u->input && u->output && pushed ? add_everything(network, u, pushed)
+    orw_status status = u->input && u->output && pushed ? add_everything(network, given, u, pushed)
                                                         : orw_error(ORW_ERR_SYSTEM, "no memory for a U-Net's blocks");
     free(pushed);
     return status;
