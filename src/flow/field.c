@@ -1,4 +1,5 @@
 /* field.c - a velocity field, evaluated for a batch: by itself, or as the right-hand side of an ODE, with guidance. */
+#include "orw/diffusion.h"
 #include "solver.h"
 
 #include <stdlib.h>
@@ -59,7 +60,8 @@ void orw_flow_close(orw_flow *flow) {
     free(flow->empty);
     free(flow->mixed);
     free(flow->past);
-    flow->times = flow->mixed = flow->past = NULL;
+    free(flow->later);
+    flow->times = flow->mixed = flow->past = flow->later = NULL;
     flow->empty = NULL;
 }
 
@@ -70,7 +72,25 @@ static const float *evaluate(orw_flow *flow, const float *x, const int *conditio
     return v ? v->data : NULL;
 }
 
+/* Where v is (x - predicted noise) / t, the network's error at t = 0 counts 160 times or more. No loss reaches there,
+ * and a solver would carry it through a whole step, Adams and Bashforth's with a negative sign: against what
+ * fine-tuning has learnt. So such a network is first asked in the middle of the first step, which changes x by O(h^2).
+ */
+orw_status orw_flow_begin(orw_flow *flow, double first_step) {
+    if (orw_diffusion_damping(flow->field->network, ORW_DIFFUSION_GAIN, 0) == 1) return ORW_OK;
+    if (!flow->later) flow->later = malloc((flow->count + 1) * sizeof *flow->later);
+    if (!flow->later) return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", flow->batch);
+    flow->earliest = first_step / 2;
+    return ORW_OK;
+}
+
 const float *orw_flow_velocity(orw_flow *flow, double t, const float *x) {
+    if (t < flow->earliest) {
+        const float left = (float)((1 - flow->earliest) / (1 - t));
+        for (size_t i = 0; i < flow->count; i++) flow->later[i] = left * x[i];
+        t = flow->earliest;
+        x = flow->later;
+    }
     for (int i = 0; i < flow->batch; i++) flow->times[i] = (float)t;
     if (!flow->mixed) return evaluate(flow, x, flow->conditions);
     const float *none = evaluate(flow, x, flow->empty);

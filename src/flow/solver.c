@@ -135,6 +135,7 @@ orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float
     const double half = equal ? (k + 0.5) / solver->steps : (t + next) / 2;
     const float h = (float)(equal ? 1.0 / solver->steps : next - t);
     ORW_CALL(check_steps(solver, shift_of(solver, network)));
+    if (k == 0) ORW_CALL(orw_flow_begin(flow, next));
     switch (solver->kind) {
     case ORW_EULER:
         return advance(flow, t, h, x, x, x);

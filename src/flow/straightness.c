@@ -94,6 +94,7 @@ static orw_status follow(orw_flow *v, orw_flow *w, int steps, float *path, doubl
     size_t D = v->count / (size_t)v->batch;
     float *x = path, *middle = path + v->count, *at_middle = path + 2 * v->count;
     const float h = (float)(1.0 / steps);
+    ORW_CALL(orw_flow_begin(v, 1.0 / steps));
     for (int k = 0; k < steps; k++) {
         const float *start = orw_flow_velocity(v, (double)k / steps, x);
         ORW_CALL(orw_tape_status(v->tape));
