@@ -13,6 +13,7 @@ typedef struct orw_text_vectors {
     int count, width;
     const float *unit;   /* [count, width], each of length 1 */
     const char *encoder; /* a word that tells the encoder that made them from any other */
+    int length;          /* that a new map is given them at, 1 to 1000: the longer, the faster it learns */
 } orw_text_vectors;
 
 bool orw_network_has_texts(const orw_network *network);

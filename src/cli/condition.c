@@ -13,15 +13,19 @@
 #include "orw/tokenizer.h"
 
 static const char usage[] =
-    "usage: orw condition MODEL PROMPTS.txt OUT.h5 [--encoder NAME]\n"
-    "Gives a U-Net without classes an input for texts, and a class for each line of PROMPTS.txt. That input is zero at\n"
+    "usage: orw condition MODEL PROMPTS.txt OUT.h5 [--encoder NAME] [--pace N]\n"
+    "Gives a U-Net without classes an input for texts, and a class for each line of PROMPTS.txt. That input is zero "
+    "at\n"
     "first: OUT.h5 draws what MODEL draws until it is fine-tuned, with data.set = none and the reward clip.\n"
     "A MODEL that has such an input keeps what it has learnt, and takes these prompts in place of its own.\n"
     "\n"
-    "  --encoder NAME  what reads the prompts: siglip-base (default), or a folder with a SigLIP or a CLIP\n";
+    "  --encoder NAME  what reads the prompts: siglip-base (default), or a folder with a SigLIP or a CLIP\n"
+    "  --pace N        how fast a new input learns beside the rest of the network: the length of a prompt's vector\n"
+    "                  (default 4). Too fast, and samples turn grainy\n";
 
 typedef struct request {
     const char *model, *prompts, *out, *encoder;
+    int pace; /* 0: not given */
     char place[ORW_OUTPUT];
 } request;
 
@@ -68,7 +72,7 @@ static orw_status give_texts(const request *r, const orw_model *model, const orw
     ORW_LOCAL(orw_free) float *unit = malloc((size_t)list->count * (size_t)D * sizeof *unit);
     if (!unit) return orw_error(ORW_ERR_SYSTEM, "no memory for %d prompts", list->count);
     ORW_CALL(encode(encoder, list, unit));
-    const orw_text_vectors texts = {list->count, D, unit, orw_encoder_digest(encoder)};
+    const orw_text_vectors texts = {list->count, D, unit, orw_encoder_digest(encoder), r->pace ? r->pace : 4};
     return orw_cli_named(orw_network_give_texts(model->network, model->values, &texts, &made->network, &made->values),
                          orw_network_has_texts(model->network) ? r->model : r->prompts);
 }
@@ -83,6 +87,8 @@ static orw_status condition(const request *r) {
     ORW_CALL(name_classes(r->prompts, &list, about));
     ORW_CALL(orw_model_load(r->model, &model.network, &model.values, model.digest));
     ORW_CALL(orw_cli_named(orw_network_takes_texts(model.network), r->model));
+    if (r->pace && orw_network_has_texts(model.network))
+        return orw_error(ORW_ERR_INPUT, "--pace: %s has its input already, expected a model without", r->model);
     ORW_CALL(give_texts(r, &model, &list, &made));
     ORW_CALL(orw_dictionary_set(about, "conditioned", "on texts of %s, from digest %s", r->encoder, model.digest));
     ORW_CALL(orw_cli_named(orw_model_save(r->place, made.network, made.values, about), r->place));
@@ -105,6 +111,7 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
 int orw_cli_condition(int argc, char **argv) {
     request r = {.encoder = "siglip-base"};
     const orw_cli_option options[] = {{"--encoder", ORW_CLI_TEXT, &r.encoder, 0, 0},
+                                      {"--pace", ORW_CLI_INT, &r.pace, 1, 1000},
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 3, 3, answer, &r);
 }

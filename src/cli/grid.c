@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "images.h"
+#include "orw/local.h"
 
 static const char usage[] =
     "usage: orw grid FILE|NAME OUT.png [--count N] [--columns C] [--scale S] [--first I] [--set KEY=VALUE]...\n"
@@ -21,6 +22,8 @@ static const char usage[] =
     "  --columns C      images per row (default: about as many as rows)\n"
     "  --scale S        pixels per pixel (default 2)\n"
     "  --first I        number of the first image (default 0)\n"
+    "  --below FILE     the same images of another samples file in the next rows, to compare runs; may be repeated.\n"
+    "                   Each gets one row, unless --columns says otherwise\n"
     "  --set KEY=VALUE  data.size=32, data.colour=grey; of sprites and scenes scenes.objects=3, ...; --keys lists "
     "them\n"
     "  --keys           these keys, with defaults and meaning\n";
@@ -29,20 +32,51 @@ static const orw_option *const tables[] = {orw_dataset_keys, orw_sprite_options,
 
 typedef struct sheet {
     int count, columns, scale, first;
+    const orw_cli_texts *below;
 } sheet;
 
-static orw_status draw(const char *from, const char *to, sheet s, int total, int height, int width, int channels,
-                       const uint8_t *pixels) {
+/* pixels[count, height, width, channels] of `top`'s shape, from a samples file. */
+static orw_status read_below(const char *name, const orw_dataset *top, int first, int count, uint8_t *pixels) {
+    ORW_LOCAL(orw_dataset_destroy) orw_dataset *images = NULL;
+    const size_t size = (size_t)top->height * (size_t)top->width * (size_t)top->channels;
+    if (orw_cli_is_dataset(name)) return orw_error(ORW_ERR_INPUT, "--below: found %s, expected a samples file", name);
+    ORW_CALL(orw_cli_images_read(name, false, &(orw_dataset_options){0}, &images));
+    if (images->count < first + count || images->height != top->height || images->width != top->width ||
+        images->channels != top->channels)
+        return orw_error(ORW_ERR_INPUT, "--below: %s has %d images of %dx%dx%d, expected %d or more of %dx%dx%d", name,
+                         images->count, images->height, images->width, images->channels, first + count, top->height,
+                         top->width, top->channels);
+    memcpy(pixels, images->pixels + (size_t)first * size, (size_t)count * size);
+    return ORW_OK;
+}
+
+static orw_status draw_stacked(const char *to, sheet s, int count, const orw_dataset *top) {
+    const size_t size = (size_t)top->height * (size_t)top->width * (size_t)top->channels, each = (size_t)count * size;
+    const int columns = s.columns && s.columns < count ? s.columns : count, parts = 1 + s.below->count;
+    if (count % columns)
+        return orw_error(ORW_ERR_INPUT, "--columns: found %d, expected a divisor of %d images with --below", columns,
+                         count);
+    ORW_LOCAL(orw_free) uint8_t *pixels = malloc((size_t)parts * each);
+    if (!pixels) return orw_error(ORW_ERR_SYSTEM, "no memory for %d images", parts * count);
+    memcpy(pixels, top->pixels + (size_t)s.first * size, each);
+    for (int i = 1; i < parts; i++)
+        ORW_CALL(read_below(s.below->texts[i - 1], top, s.first, count, pixels + (size_t)i * each));
+    return orw_grid_write(to, parts * count, top->height, top->width, top->channels, pixels, columns, s.scale);
+}
+
+static orw_status draw(const char *from, const char *to, sheet s, const orw_dataset *images) {
+    const int total = images->count, height = images->height, width = images->width, channels = images->channels;
     if (s.first >= total) return orw_error(ORW_ERR_INPUT, "--first: %d, but %s has %d images", s.first, from, total);
     int left = total - s.first, count = s.count < left ? s.count : left;
+    if (s.below->count) return draw_stacked(to, s, count, images);
     int columns = s.columns ? s.columns : (int)ceil(sqrt(count));
     return orw_grid_write(to, count, height, width, channels,
-                          pixels + (size_t)s.first * (size_t)height * (size_t)width * (size_t)channels,
+                          images->pixels + (size_t)s.first * (size_t)height * (size_t)width * (size_t)channels,
                           columns < count ? columns : count, s.scale);
 }
 
 static orw_status draw_images(const char *name, const char *to, sheet s, const orw_dataset *images) {
-    ORW_CALL(draw(name, to, s, images->count, images->height, images->width, images->channels, images->pixels));
+    ORW_CALL(draw(name, to, s, images));
     orw_dataset_tell(images);
     if (images->captions) printf("# index\tcaption\n");
     for (int i = s.first; images->captions && i < images->count && i < s.first + s.count; i++)
@@ -107,15 +141,19 @@ static orw_status print_keys(void) {
 }
 
 int orw_cli_grid(int argc, char **argv) {
-    sheet s = {.count = 64, .scale = 2};
-    orw_cli_texts settings = {.count = 0};
+    orw_cli_texts settings = {.count = 0}, below = {.count = 0};
+    sheet s = {.count = 64, .scale = 2, .below = &below};
     const char *dataset = NULL;
     bool keys = false;
-    const orw_cli_option options[] = {
-        {"--count", ORW_CLI_INT, &s.count, 1, 1 << 20}, {"--columns", ORW_CLI_INT, &s.columns, 1, 1 << 16},
-        {"--scale", ORW_CLI_INT, &s.scale, 1, 64},      {"--first", ORW_CLI_INT, &s.first, 0, INT_MAX},
-        {"--dataset", ORW_CLI_TEXT, &dataset, 0, 0},    {"--set", ORW_CLI_TEXTS, &settings, 0, 0},
-        {"--keys", ORW_CLI_SWITCH, &keys, 0, 0},        {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    const orw_cli_option options[] = {{"--count", ORW_CLI_INT, &s.count, 1, 1 << 20},
+                                      {"--columns", ORW_CLI_INT, &s.columns, 1, 1 << 16},
+                                      {"--scale", ORW_CLI_INT, &s.scale, 1, 64},
+                                      {"--first", ORW_CLI_INT, &s.first, 0, INT_MAX},
+                                      {"--dataset", ORW_CLI_TEXT, &dataset, 0, 0},
+                                      {"--set", ORW_CLI_TEXTS, &settings, 0, 0},
+                                      {"--keys", ORW_CLI_SWITCH, &keys, 0, 0},
+                                      {"--below", ORW_CLI_TEXTS, &below, 0, 0},
+                                      {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands operands;
     char place[ORW_OUTPUT];
     if (orw_cli_help(argc, argv, usage)) return 0;
@@ -129,6 +167,8 @@ int orw_cli_grid(int argc, char **argv) {
     else if (keys)
         status = print_keys();
     if (status == ORW_OK && !keys) status = orw_cli_images_beside(operands.words[wanted - 1], from, place);
+    for (int i = 0; i < below.count && status == ORW_OK && !keys; i++)
+        status = orw_cli_images_beside(operands.words[wanted - 1], below.texts[i], place);
     if (status == ORW_OK && !keys && !orw_cli_ending_fits(operands.words[wanted - 1], ".png", NULL))
         status = orw_error(ORW_ERR_INPUT, "%s: expected NAME.png", operands.words[wanted - 1]);
     if (status == ORW_OK && !keys) status = draw_configured(from, place, s, &settings, dataset != NULL);

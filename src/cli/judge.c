@@ -18,7 +18,7 @@ static const char usage[] =
     "  share          that it names --class\n"
     "  right          share that it names as a data set's labels do\n"
     "\n"
-    "What needs a probe, a class or labels, and has none, is nan.\n"
+    "What needs a probe, a class or labels, and has none, is nan. For digits, sprites and scenes see orw alike.\n"
     "\n"
     "  --class NAME   one of the probe's: dog\n"
     "  --each         a line per image instead, with its class and that one's probability\n"

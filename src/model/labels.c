@@ -17,7 +17,7 @@ orw_status orw_labels_add(orw_network *network, const orw_dictionary *given, con
                           orw_labels *labels) {
     const char *encoder = orw_dictionary_get(given, "text_encoder");
     const int count = network->condition_values;
-    int text_width;
+    int text_width, length;
     *labels = (orw_labels){-1, -1};
     if (!encoder && !orw_dictionary_get(given, "text_width")) {
         if (count) labels->table = orw_network_add_embedding(network, name, count, width);
@@ -25,6 +25,7 @@ orw_status orw_labels_add(orw_network *network, const orw_dictionary *given, con
     }
     if (!count || !encoder) return orw_error(ORW_ERR_INPUT, "text_width: expected with text_encoder and num_classes");
     ORW_CALL(orw_describe_int(network, given, "text_width", 0, 1, 1 << 16, &text_width));
+    ORW_CALL(orw_describe_int(network, given, "text_length", 1, 1, 1000, &length));
     labels->table = orw_network_add_table(network, name_of_vectors, 2, (int[]){count, text_width});
     orw_network_add_table(network, name_of_centre, 1, &text_width);
     labels->map = orw_network_add_table(network, name_of_map, 2, (int[]){width, text_width});
@@ -81,8 +82,8 @@ static orw_status check_texts(const orw_network *network, const orw_text_vectors
         const char *encoder = orw_dictionary_get(network->description, "text_encoder");
         const int known = network->parameter[orw_network_find(network, name_of_centre)].shape[0];
         if (strcmp(encoder, texts->encoder) == 0 && known == texts->width) return ORW_OK;
-        return orw_error(ORW_ERR_INPUT, "its texts were read by the encoder %s, these by %s; expected the same", encoder,
-                         texts->encoder);
+        return orw_error(ORW_ERR_INPUT, "its texts were read by the encoder %s, these by %s; expected the same",
+                         encoder, texts->encoder);
     }
     for (size_t i = 1; i < (size_t)texts->count; i++)
         if (memcmp(texts->unit, texts->unit + i * width, width * sizeof *texts->unit) != 0) return ORW_OK;
@@ -90,8 +91,8 @@ static orw_status check_texts(const orw_network *network, const orw_text_vectors
 }
 
 /* An encoder's texts have much in common, which would make the map learn them all alike. So their mean is taken off,
- * and what is left gets elements of size 1, as a table's rows begin with. */
-static void standardise(const orw_text_vectors *texts, const float *centre, float *vectors) {
+ * and what is left gets this length. Under Adam the map's effect grows in proportion to it. */
+static void standardise(const orw_text_vectors *texts, const float *centre, double length, float *vectors) {
     const size_t width = (size_t)texts->width;
     for (size_t at = 0; at < (size_t)texts->count * width; at += width) {
         double square = 0;
@@ -99,7 +100,7 @@ static void standardise(const orw_text_vectors *texts, const float *centre, floa
             vectors[at + k] = texts->unit[at + k] - centre[k];
             square += (double)vectors[at + k] * (double)vectors[at + k];
         }
-        for (size_t k = 0; k < width && square > 0; k++) vectors[at + k] *= (float)sqrt((double)width / square);
+        for (size_t k = 0; k < width && square > 0; k++) vectors[at + k] *= (float)(length / sqrt(square));
     }
 }
 
@@ -122,10 +123,13 @@ orw_status orw_network_give_texts(const orw_network *network, const float *value
     ORW_CALL(orw_dictionary_set(description, "num_classes", "%d", texts->count));
     ORW_CALL(orw_dictionary_set(description, "text_width", "%d", texts->width));
     ORW_CALL(orw_dictionary_set(description, "text_encoder", "%s", texts->encoder));
+    int length;
+    ORW_CALL(orw_dictionary_int(description, "text_length", texts->length, &length));
+    ORW_CALL(orw_dictionary_set(description, "text_length", "%d", length));
     ORW_CALL(remake(network, values, description, given, given_values));
     float *centre = numbers(*given, *given_values, name_of_centre);
     if (!orw_network_has_texts(network)) find_centre(texts, centre);
-    standardise(texts, centre, numbers(*given, *given_values, name_of_vectors));
+    standardise(texts, centre, length, numbers(*given, *given_values, name_of_vectors));
     return ORW_OK;
 }
 
@@ -135,8 +139,8 @@ orw_status orw_network_fold_texts(const orw_network *network, const float *value
     if (!orw_network_has_texts(network)) return orw_error(ORW_ERR_INPUT, "a model without texts, expected one with");
     ORW_CALL(orw_dictionary_create(&description));
     ORW_CALL(orw_dictionary_add(description, network->description));
-    orw_dictionary_remove(description, "text_width");
-    orw_dictionary_remove(description, "text_encoder");
+    static const char *const keys[] = {ORW_LABEL_KEYS};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) orw_dictionary_remove(description, keys[i]);
     ORW_CALL(remake(network, values, description, plain, plain_values));
     const int first = orw_network_find(network, name_of_vectors); /* the table stands in its place */
     const orw_parameter *table = &(*plain)->parameter[first];
@@ -144,7 +148,8 @@ orw_status orw_network_fold_texts(const orw_network *network, const float *value
     const size_t rows = (size_t)table->shape[1], width = (size_t)network->parameter[first].shape[1];
     for (size_t at = 0; at < table->count; at++) {
         double sum = 0;
-        for (size_t k = 0; k < width; k++) sum += (double)vectors[at / rows * width + k] * (double)map[at % rows * width + k];
+        for (size_t k = 0; k < width; k++)
+            sum += (double)vectors[at / rows * width + k] * (double)map[at % rows * width + k];
         (*plain_values)[table->offset + at] = (float)sum;
     }
     return ORW_OK;

@@ -87,7 +87,7 @@ int orw_network_add_positions(orw_network *network, const char *name, int extent
 
 /* ---- class labels of a U-Net (labels.c) ---- */
 
-#define ORW_LABEL_KEYS "text_width", "text_encoder"
+#define ORW_LABEL_KEYS "text_width", "text_length", "text_encoder"
 typedef struct orw_labels {
     int table, map; /* numbers of weights; -1: none */
 } orw_labels;
