@@ -56,6 +56,21 @@ fails "no/such/place.png" "an output that cannot be written" "$orw" grid sprites
 [ ! -e no.png ] && [ ! -e no.png.partial ]
 report $? "and nothing was written"
 
+# ---- several files, row by row
+for seed in 1 2; do "$orw" export --images $seed.h5 sprites:$seed:6 > /dev/null 2>&1; done
+mkdir stacked && "$orw" export --images 1/ sprites:1:6 > /dev/null 2>&1 && "$orw" export --images 2/ sprites:2:6 > /dev/null 2>&1
+for seed in 1 2; do
+    for picture in $(printf '%s\n' "$seed"/*.png | sed -n 2,5p); do cp "$picture" "stacked/$seed-${picture#*/}"; done
+done
+"$orw" grid folder:stacked expected.png --columns 4 > /dev/null 2>&1
+run "$orw" grid 1.h5 stacked.png --below 2.h5 --first 1 --count 4
+cmp expected.png stacked.png
+report $? "--below: a row for each file, of the same images"
+"$orw" export --images digits.h5 mnist:test --count 6 > /dev/null 2>&1
+fails "below: digits.h5 has 6 images of 28x28x1, expected 6 or more of 32x32x3" "not of another size" "$orw" grid 1.h5 no.png --below digits.h5
+fails "below: 2.h5 has 6 images of 32x32x3, expected 9 or more" "nor too few" "$orw" grid sprites:1:9 no.png --below 2.h5
+fails "columns: found 4, expected a divisor of 6" "nor two files in one row" "$orw" grid 1.h5 no.png --below 2.h5 --columns 4
+
 # A library of one's own, with a damaged sprite.
 cp -r "$ORW_ROOT/data/sprites" sprites
 ORW_DATA=$PWD

@@ -65,7 +65,7 @@ cp plain/finetune/base/model.h5 unet.h5
 
 for base in unet.h5 "$ORW_ROOT/tests/diffusion/noise"; do
     name=$(basename "$base" .h5)
-    run condition "$base" two.txt "$name-two.h5"
+    run condition "$base" two.txt "$name-two.h5" --pace 3
     is "$status $out" "0 $name-two.h5: 2 prompts, which it has yet to learn" "$name takes prompts $err"
     before=$(drawn "$base")
     is "$(drawn "$name-two.h5" --prompt 'a black cat')" "${before:-none}" "$name: and draws what it drew"
@@ -119,6 +119,7 @@ refused "a scene_net, expected a U-Net" scenes 'a dog\na cat\n'
 mkdir other && cp "$ORW_ROOT"/tests/texts/fixtures/sd3/text_encoder/* "$ORW_ROOT"/tests/texts/fixtures/sd3/tokenizer/* other/
 fails "three.h5: its texts were read by the encoder" "another encoder than it has learnt from" \
     "$orw" condition three.h5 two.txt bad.h5 --encoder other
+fails "pace: three.h5 has its input already" "another pace for what is learnt" condition three.h5 two.txt bad.h5 --pace 2
 fails "unet.h5" "its own input as the output" condition unet.h5 two.txt unet.h5
 is "$(echo bad.h5*)" "bad.h5*" "nothing was written"
 
