@@ -66,7 +66,7 @@ done
 run "$orw" grid 1.h5 stacked.png --below 2.h5 --first 1 --count 4
 cmp expected.png stacked.png
 report $? "--below: a row for each file, of the same images"
-"$orw" export --images digits.h5 mnist:test --count 6 > /dev/null 2>&1
+"$orw" sample digits digits.h5 --count 6 --steps 1 > /dev/null 2>&1
 fails "below: digits.h5 has 6 images of 28x28x1, expected 6 or more of 32x32x3" "not of another size" "$orw" grid 1.h5 no.png --below digits.h5
 fails "below: 2.h5 has 6 images of 32x32x3, expected 9 or more" "nor too few" "$orw" grid sprites:1:9 no.png --below 2.h5
 fails "columns: found 4, expected a divisor of 6" "nor two files in one row" "$orw" grid 1.h5 no.png --below 2.h5 --columns 4
