@@ -147,7 +147,7 @@ static orw_status check(void *context) {
     if (self->teacher) ORW_CALL(check_student(self->teacher->model.network, network));
     self->shape.condition_width = wanted;
     if (self->law.optimal) ORW_CALL(check_shards(self->config));
-    check_coupling(self, self->law.optimal);
+    if (!self->teacher) check_coupling(self, self->law.optimal); /* else the teacher's counts */
     return wanted ? check_guidance(self, self->dropout) : ORW_OK;
 }
 
@@ -299,6 +299,7 @@ static orw_status check_teacher(const orw_place *place, const pretraining *self,
     const orw_network *network = self->teacher->model.network;
     ORW_CALL(check_shape(&self->shape, key_of_teacher, path, network));
     ORW_CALL(check_elsewhere(place, key_of_teacher, path));
+    ORW_CALL(check_origin(self, path, false));
     if (!orw_network_condition_width(network)) return ORW_OK;
     ORW_CALL(orw_dictionary_create(&origin));
     ORW_CALL(orw_given_about(place->config, key_of_teacher, origin));
@@ -357,6 +358,9 @@ static orw_status run(const orw_place *place, pretraining *self, orw_model *mode
                          .update = &self->update};
     const orw_fit_recipe recipe = {self, &self->field, describe, check, accept, NULL};
     const bool taught = orw_model_is_given(config, key_of_teacher);
+    if (!taught && !orw_model_is_given(config, fit.init) && orw_config_int(config, "pretrain.passes") > 1)
+        return orw_error(ORW_ERR_INPUT, "pretrain.passes: found %d, expected 1 without pretrain.teacher",
+                         orw_config_int(config, "pretrain.passes"));
     const char *const key = taught ? key_of_teacher : key_of_start;
     if (!orw_model_is_given(config, key) || !orw_model_is_given(config, fit.init))
         return (taught ? distil : begin)(&fit, &recipe, model);

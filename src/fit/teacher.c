@@ -1,6 +1,7 @@
 /* teacher.c - distillation. A teacher's velocity is the mean of x1 - x0 at x_t, so as a target it lacks the noise of
  * x1 - x0. A large teacher's answer costs more than learning from it, so answers are kept and learnt again. */
 #include "teacher.h"
+#include "orw/diffusion.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -36,15 +37,31 @@ int64_t orw_teacher_lesson(const orw_teacher *self, int64_t update) {
     return block * ORW_LESSONS_IN_BLOCK + update % ORW_LESSONS_IN_BLOCK;
 }
 
+/* The error of a network that predicts noise counts 1 / t times. Like a solver of 12 steps (src/flow/field.c), its
+ * student does not ask it before t = 1 / 24, but where the path's noise has got by then. NULL: see the tape's status.
+ */
+static const orw_tensor *ask(orw_teacher *self, int count, const float *t, const float *xt, const int *conditions) {
+    const orw_field field = {self->model.network, self->model.values};
+    const float earliest = orw_diffusion_damping(field.network, ORW_DIFFUSION_GAIN, 0) < 1 ? 1.0f / 24 : 0;
+    orw_tape_begin(self->tape, false);
+    float *when = orw_tape_scratch(self->tape, (size_t)count * sizeof *when);
+    float *where = orw_tape_scratch(self->tape, (size_t)count * self->D * sizeof *where);
+    if (!when || !where) return NULL;
+    for (size_t i = 0; i < (size_t)count; i++) {
+        const float left = t[i] < earliest ? (1 - earliest) / (1 - t[i]) : 1;
+        when[i] = t[i] < earliest ? earliest : t[i];
+        for (size_t k = i * self->D; k < (i + 1) * self->D; k++) where[k] = left * xt[k];
+    }
+    return orw_field_velocity(&field, self->tape, NULL, count, when, where, conditions);
+}
+
 orw_status orw_teacher_answer(orw_teacher *self, int64_t lesson, int first, int count, const float *t, const float *xt,
                               const int *conditions, float *v) {
     const size_t at = (size_t)(lesson % lessons_kept(self)) * (size_t)self->batch + (size_t)first;
     const size_t bytes = (size_t)count * self->D * sizeof *v;
     float *answer = self->answer + at * self->D;
     if (self->answered[at] != lesson + 1) {
-        const orw_field field = {self->model.network, self->model.values};
-        orw_tape_begin(self->tape, false);
-        const orw_tensor *found = orw_field_velocity(&field, self->tape, NULL, count, t, xt, conditions);
+        const orw_tensor *found = ask(self, count, t, xt, conditions);
         ORW_CALL(orw_tape_status(self->tape));
         memcpy(answer, found->data, bytes);
         self->answered[at] = lesson + 1;

@@ -91,7 +91,7 @@ static void begin(size_t count, float h, const float *v, float *own, float *x, f
 }
 
 /* Adams and Bashforth's rules of order 2 and 3. Begun by a midpoint step, the second one of order 3 is of order 2: both
- * have errors of h^3, once, which is what the rest adds up to. */
+ * have errors of h^3, once, which is what the rest adds up to. (After orw_flow_begin's late start: of h^2.) */
 static orw_status multistep(orw_flow *flow, int order, int k, int steps, float *x, float *work) {
     const float h = (float)(1.0 / steps);
     if (!flow->past) flow->past = malloc(2 * (flow->count + 1) * sizeof *flow->past);

@@ -19,7 +19,7 @@
     _(distance, "", "E over t, x_t of mean (v - v_ref)^2, x_t on the path to the policy's own samples", distance)      \
     _(distance_trajectory, "",                                                                                         \
       "the same with x_t on the paths of the policy's own ODE from the samples' noise; NaN unless "                    \
-      "evaluate.trajectory",                                                                                           \
+      "evaluate.trajectory, and between multiples of evaluate.trajectory_every",                                       \
       trajectory)                                                                                                      \
     _(suspect, "",                                                                                                     \
       "1: since the first evaluation the reward has risen while the spread has halved, or a reward of "                \

@@ -40,7 +40,8 @@ static void check_error(orw_tape *tape, const char *kind) {
     float x[D] = {0};
     orw_solver solver;
     *orw_parameter_data(orw_network_parameter(network, orw_network_find(network, "conv_out.bias")), field.values) = e;
-    if (orw_solver_parse(kind, STEPS, &solver) != ORW_OK || orw_solve(&field, tape, &solver, 1, x, NULL, NULL) != ORW_OK)
+    if (orw_solver_parse(kind, STEPS, &solver) != ORW_OK ||
+        orw_solve(&field, tape, &solver, 1, x, NULL, NULL) != ORW_OK)
         abort();
     const double gain = (double)(-x[0] / e);
     ok(gain > STEPS && gain < 100, "%s: predicted noise is taken out of the sample %.1f times", kind, gain);

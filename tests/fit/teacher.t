@@ -67,11 +67,18 @@ is "$(digest stopped)" "$(digest whole)" "it goes on to the same bits, though th
 cp student/finetune/base/model.h5 other.h5
 mv teacher.h5 moved.h5
 run $taught --set pretrain.teacher=./moved.h5 --out student
-unlike "$err" "other settings" "a teacher that has moved is the same"
+is "$status $(grep -c 'other settings' tap.err)" "0 0" "a teacher that has moved is the same"
 cp other.h5 teacher.h5
 run $taught --out student
 like "$err" "student/finetune/base was made with other settings" "another one under the same name is not"
 
+# This one is untrained: it predicts noise with an error of about 1, which at t = 0 would be a loss of 160^2.
+run $base --set "pretrain.teacher=$ORW_ROOT/tests/diffusion/noise" --set pretrain.rate=0 --set pretrain.time=logit_normal --set pretrain.time_mean=-6 \
+    --set pretrain.updates=4 --out diffusion
+awk "BEGIN { exit !($status == 0 && $(mean diffusion 1,4) < 4 * 24^2) }"
+report $? "a diffusion model is not asked before t = 1 / 24: a loss of $(mean diffusion 1,4) near noise"
+
+fails "pretrain.passes: found 2, expected 1 without" "passes without a teacher" $base --set pretrain.passes=2 --out bad
 fails "pretrain.teacher: .*digits.h5 models 28x28x1 .*expected 8x8x3" "a teacher of other images" $base --set pretrain.teacher=digits --out bad
 fails "pretrain.teacher: .*classifier.*expected a flow model" "one that is no flow" $base --set pretrain.teacher=mnist-classifier_a --out bad
 fails "pretrain.teacher: nobody.h5: not found" "one that is not there" $base --set pretrain.teacher=nobody --out bad

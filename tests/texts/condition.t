@@ -18,6 +18,7 @@ brightness() { # brightness MODEL OPTION...
     "$orw" sample "$model" pictures/ --count 32 --steps 4 "$@" > /dev/null 2>&1 &&
         "$orw" score --reward brightness --dataset folder:pictures 2> /dev/null | awk '!/^#/ { sum += $2; n++ } END { print sum / n }'
 }
+differ() { [ -n "$1" ] && [ -n "$2" ] && [ "$1" != "$2" ]; }
 holds() { awk "BEGIN { exit !($1) }"; }
 
 printf 'a white dog\na black cat\n' > two.txt
@@ -87,7 +88,7 @@ is "$status $out" "0 three.h5: 3 prompts, in place of the model's own" "it takes
 for prompt in 'a white dog' 'a black cat'; do
     is "$(drawn three.h5 --prompt "$prompt")" "$(drawn $policy --prompt "$prompt")" "'$prompt' means the same on another line among others"
 done
-[ "$(drawn three.h5 --prompt 'a frog')" != "$(drawn three.h5 --label -1)" ]
+differ "$(drawn three.h5 --prompt 'a frog')" "$(drawn three.h5 --label -1)"
 report $? "and one that it never saw has an effect"
 
 "$orw" export-weights three.h5 three.safetensors > /dev/null && "$orw" import three.safetensors back.h5 > /dev/null
@@ -101,7 +102,7 @@ run "$BUILD/bin/finetune" small.conf --set data.set=none --set base.init=./noise
     --set finetune.rounds=1 --set finetune.batch=8 --out clip
 is "$status" 0 "the reward clip takes each sample's prompt: $(tail -n 1 tap.err)"
 policy=clip/finetune/runs/orw-alpha0-seed1/policy.h5
-[ "$(drawn $policy --label 0)" != "$(drawn $policy --label 1)" ]
+differ "$(drawn $policy --label 0)" "$(drawn $policy --label 1)"
 report $? "and a diffusion model begins to tell them apart"
 
 refused() { # refused PATTERN MODEL PROMPTS
