@@ -87,7 +87,10 @@ int orw_network_add_positions(orw_network *network, const char *name, int extent
 
 /* ---- class labels of a U-Net (labels.c) ---- */
 
-#define ORW_LABEL_KEYS "text_width", "text_length", "text_encoder"
+#define ORW_LABEL_KEYS    "text_width", "text_length", "text_encoder"
+#define ORW_TEXTS_VECTORS "texts.vectors" /* names of parameters */
+#define ORW_TEXTS_CENTRE  "texts.centre"
+#define ORW_TEXTS_MAP     "texts.map"
 typedef struct orw_labels {
     int table, map; /* numbers of weights; -1: none */
 } orw_labels;
