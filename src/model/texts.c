@@ -109,12 +109,7 @@ orw_status orw_network_fold_texts(const orw_network *network, const float *value
     const int first = orw_network_find(network, ORW_TEXTS_VECTORS); /* the table stands in its place */
     const orw_parameter *table = &(*plain)->parameter[first];
     const float *vectors = numbers(network, values, ORW_TEXTS_VECTORS), *map = numbers(network, values, ORW_TEXTS_MAP);
-    const size_t rows = (size_t)table->shape[1], width = (size_t)network->parameter[first].shape[1];
-    for (size_t at = 0; at < table->count; at++) {
-        double sum = 0;
-        for (size_t k = 0; k < width; k++)
-            sum += (double)vectors[at / rows * width + k] * (double)map[at % rows * width + k];
-        (*plain_values)[table->offset + at] = (float)sum;
-    }
+    const int labels = table->shape[0], row = table->shape[1], width = network->parameter[first].shape[1];
+    orw_gemm(false, true, labels, row, width, 1, vectors, width, map, width, 0, *plain_values + table->offset, row);
     return ORW_OK;
 }
