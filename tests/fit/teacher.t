@@ -3,22 +3,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 
 orw=$BUILD/bin/orw
-cat > small.conf <<'END'
-reward = brightness
-[data]
-set = sprites:1:96
-size = 8
-[model]
-channels = 8
-multipliers = 1
-blocks = 1
-groups = 4
-attention_resolutions = 4
-[pretrain]
-updates = 100
-batch = 8
-warmup = 5
-rate = 5e-3
+cat "$ORW_ROOT/tests/tiny-sprites.conf" - > small.conf <<'END'
 log = 1
 flip = true
 [parallel]

@@ -23,22 +23,7 @@ holds() { awk "BEGIN { exit !($1) }"; }
 
 printf 'a white dog\na black cat\n' > two.txt
 printf 'a black cat\na frog\na white dog\n' > three.txt
-cat > small.conf <<'END'
-reward = command:./wish.py
-[data]
-set = sprites:1:96
-size = 8
-[model]
-channels = 8
-multipliers = 1
-blocks = 1
-groups = 4
-attention_resolutions = 4
-[pretrain]
-updates = 100
-batch = 8
-warmup = 5
-rate = 5e-3
+cat "$ORW_ROOT/tests/tiny-sprites.conf" - > small.conf <<'END'
 [solver]
 steps = 4
 [finetune]
@@ -61,7 +46,7 @@ method = orw
 alpha = 0
 seed = 1
 END
-"$BUILD/bin/finetune" small.conf --stage base --set reward=brightness --out plain > plain.log 2>&1
+"$BUILD/bin/finetune" small.conf --stage base --out plain > plain.log 2>&1
 cp plain/finetune/base/model.h5 unet.h5
 
 for base in unet.h5 "$ORW_ROOT/tests/diffusion/noise"; do
@@ -76,7 +61,7 @@ done
 needs python3
 sed 's|^    return sum|    return (1 if "white" in caption else -1) * sum|' "$ORW_ROOT/examples/reward.py" > wish.py
 chmod +x wish.py
-run "$BUILD/bin/finetune" small.conf --set data.set=none --set base.init=./unet-two.h5 --out tuned
+run "$BUILD/bin/finetune" small.conf --set data.set=none --set base.init=./unet-two.h5 --set reward=command:./wish.py --out tuned
 is "$status" 0 "it is fine-tuned without images: $(tail -n 1 tap.err)"
 policy=tuned/finetune/runs/orw-alpha0-seed1/policy.h5
 was=$(brightness unet.h5) white=$(brightness $policy --prompt 'a white dog') black=$(brightness $policy --prompt 'a black cat')
