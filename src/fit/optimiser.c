@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/fit.h"
+#include "optimiser.h"
 
 orw_status orw_optimiser_create(size_t size, orw_optimiser **optimiser) {
     orw_optimiser *made = calloc(1, sizeof *made);
@@ -69,7 +69,7 @@ static void move(const adam *a, size_t count, const float *restrict gradient, fl
     }
 }
 
-orw_status orw_optimiser_step(orw_optimiser *optimiser, float *values, float *gradient) {
+orw_status orw_optimiser_advance(orw_optimiser *optimiser, float *gradient) {
     size_t size = optimiser->size;
     double squares = 0;
     for (size_t i = 0; i < size; i++) squares += (double)gradient[i] * gradient[i];
@@ -89,6 +89,10 @@ orw_status orw_optimiser_step(orw_optimiser *optimiser, float *values, float *gr
     }
     optimiser->rate_now = rate_at(optimiser, optimiser->step);
     optimiser->step++;
+    return ORW_OK;
+}
+
+void orw_optimiser_move(orw_optimiser *optimiser, size_t first, size_t count, float *values, const float *gradient) {
     double correction1 = 1 - pow(optimiser->beta1, (double)optimiser->step);
     double correction2 = 1 - pow(optimiser->beta2, (double)optimiser->step);
     const adam a = {.beta1 = (float)optimiser->beta1,
@@ -97,7 +101,12 @@ orw_status orw_optimiser_step(orw_optimiser *optimiser, float *values, float *gr
                     .root2 = (float)(1 / sqrt(correction2)),
                     .epsilon = (float)optimiser->epsilon,
                     .keep = (float)(1 - optimiser->rate_now * optimiser->weight_decay)};
-    move(&a, size, gradient, optimiser->moment1, optimiser->moment2, values);
+    move(&a, count, gradient + first, optimiser->moment1 + first, optimiser->moment2 + first, values + first);
+}
+
+orw_status orw_optimiser_step(orw_optimiser *optimiser, float *values, float *gradient) {
+    ORW_CALL(orw_optimiser_advance(optimiser, gradient));
+    orw_optimiser_move(optimiser, 0, optimiser->size, values, gradient);
     return ORW_OK;
 }
 
