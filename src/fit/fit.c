@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "initial_model.h"
+#include "muon.h"
 #include "orw/fit.h"
 
 /* The values are written for record(). */
@@ -30,6 +31,7 @@ typedef struct fit_state {
     float window[2]; /* sums of loss and gradient norm since the last row */
     int64_t updates, batch, in_window;
     double began;
+    bool muon;
 } fit_state;
 
 static void close_state(fit_state *state) {
@@ -66,6 +68,7 @@ static orw_status open_state(fit_state *state, const orw_fit *fit, float *values
     ORW_CALL(orw_engine_create(fit->place->comm, &plan, P, &state->engine));
     ORW_CALL(orw_optimiser_create(P, &state->optimiser));
     orw_optimiser_configure(state->optimiser, config, fit->section, state->updates);
+    state->muon = !strcmp(fit->section, "pretrain") && !strcmp(orw_config_text(config, "pretrain.optimiser"), "muon");
     state->average = orw_network_values(fit->network);
     state->gradient = aligned_alloc(64, (P + ORW_REPORT_SLOTS) * sizeof(float));
     if (!state->average || !state->gradient)
@@ -93,7 +96,8 @@ static orw_status update(fit_state *state) {
     size_t P = orw_network_size(fit->network);
     *fit->update = state->optimiser->step;
     ORW_CALL(orw_engine_gradient(state->engine, fit->loss, fit->context, state->gradient));
-    ORW_CALL(orw_optimiser_step(state->optimiser, state->values, state->gradient));
+    ORW_CALL(state->muon ? orw_muon_step(state->optimiser, fit->network, state->values, state->gradient)
+                         : orw_optimiser_step(state->optimiser, state->values, state->gradient));
     /* The average forgets the start faster: decay (1+n)/(10+n) until it reaches its final value. */
     double n = (double)state->optimiser->step, decay = (1 + n) / (10 + n);
     orw_moving_average(P, decay < fit->ema ? decay : fit->ema, state->values, state->average);

@@ -80,7 +80,7 @@ orw_tensor *orw_flow_matching(const orw_flow_shard *shard, const orw_field *fiel
         float *x = xt + (size_t)i * D;
         orw_path_between(D, t[i], x, shard->x1 + (size_t)partner[i] * D, x, u + (size_t)i * D);
     }
-    if (shard->teacher && !succeeded(tape, orw_teacher_answer(shard->teacher, shard->lesson, shard->first, count, t, xt,
+    if (shard->teacher && !succeeded(tape, orw_teacher_answer(shard->teacher, shard->update, shard->first, count, t, xt,
                                                               shard->conditions, u)))
         return NULL;
     orw_tensor *v = orw_field_velocity(field, tape, gradient, count, t, xt, shard->conditions);

@@ -19,9 +19,9 @@ typedef struct orw_flow_shard {
     orw_stream *stream; /* [count] */
     float *x1;          /* [count, D] */
     int *conditions;    /* [count, condition_width]; NULL: no conditions */
-    /* Unless NULL, its velocity takes the place of u; the shard is then the part of `lesson` from `first` on. */
+    /* Unless NULL, its velocity takes the place of u; the shard is then the part of `update` from `first` on. */
     orw_teacher *teacher;
-    int64_t lesson;
+    int64_t update;
     int first;
 } orw_flow_shard;
 /* Scratch memory of the tape. False: exhausted (sticky in the tape). */

@@ -65,7 +65,7 @@ static orw_tensor *flow_matching_loss(void *context, orw_tape *tape, float *grad
     int width = shape->condition_width;
     orw_flow_shard shard;
     if (!orw_flow_shard_open(tape, count, D, width, &shard)) return NULL;
-    shard.teacher = self->teacher, shard.lesson = batch_of(self), shard.first = first;
+    shard.teacher = self->teacher, shard.update = self->update, shard.first = first;
     for (int i = 0; i < count; i++) {
         orw_stream *stream = &shard.stream[i];
         float *x1 = shard.x1 + (size_t)i * D;

@@ -7,12 +7,14 @@
 #include <string.h>
 
 static int lessons_kept(const orw_teacher *self) {
-    return self->passes > 1 ? ORW_LESSONS_IN_BLOCK : 1;
+    return self->passes > 1 ? self->block : 1;
 }
 
 orw_status orw_teacher_open(const orw_config *config, const char *key, char *path, orw_teacher *self) {
     int height, width, channels;
     *self = (orw_teacher){.passes = orw_config_int(config, "pretrain.passes"),
+                          .block = orw_config_int(config, "pretrain.block"),
+                          .mirrors = orw_config_bool(config, "pretrain.mirror"),
                           .batch = orw_config_int(config, "pretrain.batch")};
     ORW_CALL(orw_given_load(config, key, path, &self->model));
     orw_network_shape(self->model.network, &height, &width, &channels);
@@ -33,8 +35,8 @@ void orw_teacher_close(orw_teacher *self) {
 }
 
 int64_t orw_teacher_lesson(const orw_teacher *self, int64_t update) {
-    const int64_t block = update / ((int64_t)ORW_LESSONS_IN_BLOCK * self->passes);
-    return block * ORW_LESSONS_IN_BLOCK + update % ORW_LESSONS_IN_BLOCK;
+    const int64_t block = update / ((int64_t)self->block * self->passes);
+    return block * self->block + update % self->block;
 }
 
 /* The error of a network that predicts noise counts 1 / t times. Like a solver of 12 steps (src/flow/field.c), its
@@ -55,8 +57,22 @@ static const orw_tensor *ask(orw_teacher *self, int count, const float *t, const
     return orw_field_velocity(&field, self->tape, NULL, count, when, where, conditions);
 }
 
-orw_status orw_teacher_answer(orw_teacher *self, int64_t lesson, int first, int count, const float *t, const float *xt,
+/* Left and right of `count` images, in place. */
+static void mirror(const orw_network *network, int count, float *x) {
+    int height, width, channels;
+    orw_network_shape(network, &height, &width, &channels);
+    for (int row = 0; row < count * height; row++, x += width * channels)
+        for (int left = 0, right = width - 1; left < right; left++, right--)
+            for (int c = 0; c < channels; c++) {
+                const float kept = x[left * channels + c];
+                x[left * channels + c] = x[right * channels + c];
+                x[right * channels + c] = kept;
+            }
+}
+
+orw_status orw_teacher_answer(orw_teacher *self, int64_t update, int first, int count, const float *t, float *xt,
                               const int *conditions, float *v) {
+    const int64_t lesson = orw_teacher_lesson(self, update), pass = update / self->block % self->passes;
     const size_t at = (size_t)(lesson % lessons_kept(self)) * (size_t)self->batch + (size_t)first;
     const size_t bytes = (size_t)count * self->D * sizeof *v;
     float *answer = self->answer + at * self->D;
@@ -67,5 +83,9 @@ orw_status orw_teacher_answer(orw_teacher *self, int64_t lesson, int first, int 
         self->answered[at] = lesson + 1;
     }
     memcpy(v, answer, bytes);
+    if (self->mirrors && pass % 2) {
+        mirror(self->model.network, count, xt);
+        mirror(self->model.network, count, v);
+    }
     return ORW_OK;
 }

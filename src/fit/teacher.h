@@ -4,13 +4,13 @@
 
 #include "orw/fit.h"
 
-/* A lesson is one global batch of points (t, x_t) with the teacher's velocity there. Lessons come in blocks, and a
- * block is learnt pretrain.passes times. Answers are only a cache: no checkpoint holds them. */
-enum { ORW_LESSONS_IN_BLOCK = 32 };
+/* A lesson is one global batch of points (t, x_t) with the teacher's velocity there. Lessons come in blocks of
+ * pretrain.block, each learnt pretrain.passes times. Answers are only a cache: no checkpoint holds them. */
 typedef struct orw_teacher {
     orw_model model;
     orw_tape *tape;
-    int passes, batch;
+    int passes, block, batch;
+    bool mirrors;
     size_t D;
     float *answer;     /* [lessons kept, batch, D] */
     int64_t *answered; /* [lessons kept, batch]: at a shard's first sample, 1 + the lesson that its answers are of */
@@ -20,8 +20,9 @@ typedef struct orw_teacher {
 orw_status orw_teacher_open(const orw_config *config, const char *key, char *path, orw_teacher *teacher);
 void orw_teacher_close(orw_teacher *teacher);
 int64_t orw_teacher_lesson(const orw_teacher *teacher, int64_t update);
-/* v[count, D] at the samples [first, first + count) of a lesson, which are the same whenever it is asked. */
-orw_status orw_teacher_answer(orw_teacher *teacher, int64_t lesson, int first, int count, const float *t,
-                              const float *xt, const int *conditions, float *v);
+/* v[count, D] at the samples [first, first + count) of the update's lesson, which are the same whenever it is asked.
+ * In the passes that pretrain.mirror names, xt and v are mirrored afterwards. */
+orw_status orw_teacher_answer(orw_teacher *teacher, int64_t update, int first, int count, const float *t, float *xt,
+                              const int *conditions, float *v);
 
 #endif

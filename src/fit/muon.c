@@ -1,0 +1,86 @@
+/* muon.c - Muon's step. Every rank makes the same one from the same reduced gradient. */
+#include "muon.h"
+#include "optimiser.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+enum { ITERATIONS = 5, LEAST_SIDE = 16 };
+static const float momentum = 0.95f;
+
+static void product(int n, const float *a, const float *b, float *c) {
+    orw_gemm(false, false, n, n, n, 1, a, n, b, n, 0, c, n);
+}
+
+/* Newton and Schulz's iteration X <- (a + b X X' + c (X X')^2) X with Muon's coefficients. It runs on X X' alone and
+ * gathers the factors: a convolution's matrix is nine times as long as it is wide. */
+void orw_orthogonalise(int rows, int columns, const float *x, float *out, float *room) {
+    const float a = 3.4445f, b = -4.7750f, c = 2.0315f;
+    const bool wide = rows <= columns;
+    const int n = wide ? rows : columns;
+    const size_t square = (size_t)n * (size_t)n;
+    float *gram = room, *factor = room + square, *all = room + 2 * square, *spare = room + 3 * square;
+    orw_gemm(!wide, wide, n, n, wide ? columns : rows, 1, x, columns, x, columns, 0, gram, n);
+    double squares = 0;
+    for (size_t i = 0; i < square; i++) squares += (double)gram[i] * gram[i];
+    const double norm = sqrt(squares) + 1e-30;
+    for (size_t i = 0; i < square; i++) gram[i] = (float)(gram[i] / norm);
+    for (int k = 0; k < ITERATIONS; k++) {
+        product(n, gram, gram, factor);
+        for (size_t i = 0; i < square; i++) factor[i] = c * factor[i] + b * gram[i];
+        for (size_t i = 0; i < square; i += (size_t)n + 1) factor[i] += a;
+        if (k > 0) product(n, factor, all, spare);
+        memcpy(all, k > 0 ? spare : factor, square * sizeof *all);
+        if (k == ITERATIONS - 1) break;
+        product(n, factor, gram, spare);
+        product(n, spare, factor, gram);
+    }
+    const float scale = (float)(1 / sqrt(norm));
+    if (wide)
+        orw_gemm(false, false, rows, columns, n, scale, all, n, x, columns, 0, out, columns);
+    else
+        orw_gemm(false, true, rows, columns, n, scale, x, columns, all, n, 0, out, columns);
+}
+
+/* The parameter's sides as it is stored, outputs against all else; false if it is left to AdamW. */
+static bool is_matrix(const orw_parameter *parameter, int *rows, int *columns) {
+    if (parameter->frozen || parameter->rank < 2 || parameter->init == ORW_INIT_NORMAL) return false;
+    const int outputs = parameter->shape[0], inputs = (int)(parameter->count / (size_t)outputs);
+    *rows = parameter->layout == ORW_LAYOUT_CONV ? inputs : outputs;
+    *columns = parameter->layout == ORW_LAYOUT_CONV ? outputs : inputs;
+    return outputs >= LEAST_SIDE && parameter->shape[1] >= LEAST_SIDE;
+}
+
+/* Nesterov's momentum. The step's root mean square is about 0.2 of the rate, like AdamW's, so that one rate serves both
+ * (Liu et al. 2025, arXiv 2502.16982). */
+static orw_status move_matrix(const orw_optimiser *optimiser, int rows, int columns, float *moment, float *values,
+                              float *gradient) {
+    const size_t count = (size_t)rows * (size_t)columns, n = (size_t)(rows < columns ? rows : columns);
+    float *direction = malloc((count + 4 * n * n) * sizeof *direction);
+    if (!direction) return orw_error(ORW_ERR_SYSTEM, "no memory for Muon's step on %d x %d weights", rows, columns);
+    for (size_t i = 0; i < count; i++) {
+        moment[i] = momentum * moment[i] + gradient[i];
+        gradient[i] += momentum * moment[i];
+    }
+    orw_orthogonalise(rows, columns, gradient, direction, direction + count);
+    const float rate = (float)(optimiser->rate_now * 0.2 * sqrt((double)(count / n)));
+    const float keep = (float)(1 - optimiser->rate_now * optimiser->weight_decay);
+    for (size_t i = 0; i < count; i++) values[i] = keep * values[i] - rate * direction[i];
+    free(direction);
+    return ORW_OK;
+}
+
+orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient) {
+    ORW_CALL(orw_optimiser_advance(optimiser, gradient));
+    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+        const orw_parameter *parameter = orw_network_parameter(network, i);
+        const size_t at = parameter->offset;
+        int rows, columns;
+        if (is_matrix(parameter, &rows, &columns))
+            ORW_CALL(move_matrix(optimiser, rows, columns, optimiser->moment1 + at, values + at, gradient + at));
+        else if (!parameter->frozen)
+            orw_optimiser_move(optimiser, at, parameter->count, values, gradient);
+    }
+    return ORW_OK;
+}

@@ -1,0 +1,16 @@
+/* muon.h - Muon (Jordan et al. 2024, kellerjordan.github.io/posts/muon): a weight matrix moves along its momentum with
+ * all singular values set to about 1, so that weak directions are learnt as fast as strong ones. */
+#ifndef ORW_FIT_MUON_H
+#define ORW_FIT_MUON_H
+
+#include "orw/fit.h"
+
+/* out[rows, columns] has the singular vectors of x, and singular values of 0.68 to 1.21 in place of all that are above
+ * a 400th of their 4-norm. Zero stays zero. room: 4 n^2 floats, n the smaller side. */
+void orw_orthogonalise(int rows, int columns, const float *x, float *out, float *room);
+
+/* As orw_optimiser_step, with its rate, schedule, clipping and checkpoint. Biases, norms, tables of embeddings and
+ * matrices with a side below 16 (those that read and write pixels) are left to AdamW. */
+orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient);
+
+#endif
