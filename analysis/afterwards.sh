@@ -36,6 +36,7 @@ measure_afterwards() {
         fi
     done < "$data/runs.tsv"
     case $dataset in
+        cifar10-drawn*) images=drawn:train ;;
         cifar10*) images=cifar10:train ;;
         sprites:*:*) images=${dataset%:*}:8000 ;;
         'captioned scenes') images=scenes:90001:$(scenes_needed) judge=$results/judge/model.h5 ;;

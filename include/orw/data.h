@@ -114,8 +114,8 @@ typedef struct orw_images {
  * found, else sprites (their keys are orw_sprite_options of orw/scene.h). */
 #define ORW_IMAGES_KEYS(preset)                                                                                        \
     ORW_IMAGES_KEY("data.set", preset,                                                                                 \
-                   "auto (CIFAR-10 where its files are found, else sprites), mnist, fashion, cifar10, sprites, "       \
-                   "folder:DIR, npy:IMAGES[,LABELS], hdf5:FILE:/SET[,/LABELS], idx:IMAGES[,LABELS]",                   \
+                   "auto (CIFAR-10 where its files are found, else sprites), mnist, fashion, cifar10, drawn, "         \
+                   "sprites, folder:DIR, npy:IMAGES[,LABELS], hdf5:FILE:/SET[,/LABELS], idx:IMAGES[,LABELS]",          \
                    ORW_STAGE_DATA),                                                                                    \
         ORW_IMAGES_KEY("data.test", "",                                                                                \
                        "the test part, named likewise; empty: the data set's own or, where it has none, a tenth of "   \

@@ -22,6 +22,7 @@ typedef struct orw_dataset_kind {
     KIND(mnist)                                                                                                        \
     KIND(fashion)                                                                                                      \
     KIND(cifar10)                                                                                                      \
+    KIND(drawn)                                                                                                        \
     KIND(sprites)                                                                                                      \
     KIND(scenes)                                                                                                       \
     KIND(folder)                                                                                                       \

@@ -19,6 +19,12 @@ static bool is_part(const char *one, const char *other) {
     return strncmp(one, part, strlen(part)) == 0 && strncmp(other, whole, strlen(whole)) == 0;
 }
 
+/* The data set `drawn` is there for the models of CIFAR-10. */
+static bool stands_in(const char *at_hand, const char *learnt) {
+    static const char drawn[] = "cifar10-drawn-train ", any[] = "cifar10-";
+    return strncmp(at_hand, drawn, strlen(drawn)) == 0 && strncmp(learnt, any, strlen(any)) == 0;
+}
+
 /* Equal images have one digest, whatever their name. */
 static bool is_same(const char *one, const char *other) {
     const char *a = strstr(one, " sha256 "), *b = strstr(other, " sha256 ");
@@ -61,7 +67,7 @@ static orw_status check_data(const orw_place *place, const char *key, const char
                              const orw_network *network, const orw_dictionary *origin) {
     const char *expected = orw_dictionary_get(place->about, "data.train");
     const char *found = orw_dictionary_get(origin, "data.train");
-    const bool other = expected && !(found && is_same(found, expected));
+    const bool other = expected && !(found && (is_same(found, expected) || stands_in(expected, found)));
     const bool related = expected && found && (is_part(found, expected) || is_part(expected, found));
     if (other && bundled && !related)
         return orw_error(
