@@ -86,7 +86,7 @@ def ours(samples: int) -> float:
             conf.write(f"reward = jpeg_size\n[base]\ninit = ddpm-cifar10\n[solver]\nkind = ab2\nsteps = {STEPS}\n"
                        f"[finetune]\nrounds = 1\nupdates_per_round = {UPDATES}\nbatch = {samples}\nrate = 5e-6\n"
                        f"[weight]\ntau = 5\nnormalise = mean\ncontrol_variate = 0\n[evaluate]\ncount = {max(2, samples // SHARD)}\n"
-                       f"[parallel]\nshards = {samples // SHARD}\n[run.round]\nmethod = orw\nalpha = 0.5\n")
+                       f"[parallel]\nshards = {samples // SHARD}\n[run]\nseeds = 1\n[run.round]\nmethod = orw\nalpha = 0.5\n")
         subprocess.run([os.path.join(os.path.dirname(orw), "finetune"), conf.name, "--out", out, "--quiet"], check=True)
         run = next(f"{folder}/run.h5" for folder, _, files in os.walk(out) if "policy.h5" in files)
         lines = subprocess.run([orw, "export", run, "timing"], check=True, capture_output=True, text=True).stdout.splitlines()

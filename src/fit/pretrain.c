@@ -358,6 +358,9 @@ static orw_status run(const orw_place *place, pretraining *self, orw_model *mode
                          .update = &self->update};
     const orw_fit_recipe recipe = {self, &self->field, describe, check, accept, NULL};
     const bool taught = orw_model_is_given(config, key_of_teacher);
+    if (orw_config_bool(config, "pretrain.mirror") && orw_config_int(config, "pretrain.passes") == 1)
+        return orw_error(ORW_ERR_INPUT, "pretrain.mirror: found true, expected false with pretrain.passes = 1; "
+                                        "pretrain.flip mirrors the data");
     if (!taught && !orw_model_is_given(config, fit.init) && orw_config_int(config, "pretrain.passes") > 1)
         return orw_error(ORW_ERR_INPUT, "pretrain.passes: found %d, expected 1 without pretrain.teacher",
                          orw_config_int(config, "pretrain.passes"));

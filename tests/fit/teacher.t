@@ -28,18 +28,32 @@ run $taught --set pretrain.rate=0 --out still
 is "$(losses still 33,64)" "$(losses still 1,32)" "the second pass has the batches of the first"
 is "$({ losses still 1,32; losses still 65,96; } | sort -u | wc -l)" 64 "and the next block has new ones"
 
+run $taught --set pretrain.rate=0 --set pretrain.block=10 --set pretrain.passes=3 --out short
+is "$(losses short 21,40)" "$(losses still 1,20)" "blocks of ten: the third pass is the first again, then come new batches"
+
+# This teacher is symmetric but for its errors. Without mirroring its own loss would be 0; with the points alone, above an untrained student's.
+run $taught --set pretrain.start=./teacher.h5 --set pretrain.rate=0 --set pretrain.mirror=true --set pretrain.updates=64 --out symmetric
+awk "BEGIN { exit !($(mean symmetric 33,64) > 0 && $(mean symmetric 33,64) < $(mean still 33,64) / 2) }"
+report $? "points and answers are mirrored together: the teacher's own loss is $(mean symmetric 33,64)"
+
 run $taught --out student
 awk "BEGIN { exit !($(mean student 65,96) < $(mean still 65,96) / 3) }"
 report $? "a student learns: on new batches its loss is $(mean student 65,96), without learning $(mean still 65,96)"
 
+muon="$taught --set model.channels=16 --set pretrain.optimiser=muon --set pretrain.mirror=true"
+run $muon --out muon
+run $muon --set pretrain.optimiser=adamw --out adamw
+awk "BEGIN { exit !($(mean muon 65,96) != $(mean adamw 65,96) && $(mean muon 65,96) < $(mean still 65,96) / 3) }"
+report $? "it learns with Muon too: $(mean muon 65,96), with AdamW $(mean adamw 65,96)"
+
 if command -v mpirun > /dev/null; then
-    $ORW_MPIRUN -n 2 $taught --out two > two.log 2>&1
-    is "$(digest two)" "$(digest student)" "two ranks give the bits of one"
+    $ORW_MPIRUN -n 2 $muon --out two > two.log 2>&1
+    is "$(digest two)" "$(digest muon)" "two ranks give the bits of one"
 else
     skip "mpirun is not installed"
 fi
 
-long="$taught --set pretrain.updates=600 --set pretrain.passes=20"
+long="$muon --set pretrain.updates=400 --set pretrain.passes=20"
 run $long --out whole
 $long --out stopped > stopped.log 2>&1 &
 until [ -e stopped/finetune/base/checkpoint.h5 ] || ! kill -0 $! 2> /dev/null; do sleep 0.01; done
@@ -64,6 +78,7 @@ awk "BEGIN { exit !($status == 0 && $(mean diffusion 1,4) < 4 * 24^2) }"
 report $? "a diffusion model is not asked before t = 1 / 24: a loss of $(mean diffusion 1,4) near noise"
 
 fails "pretrain.passes: found 2, expected 1 without" "passes without a teacher" $base --set pretrain.passes=2 --out bad
+fails "pretrain.mirror: found true, expected false with pretrain.passes = 1" "no second pass to mirror" $base --set pretrain.mirror=true --out bad
 fails "pretrain.teacher: .*digits.h5 models 28x28x1 .*expected 8x8x3" "a teacher of other images" $base --set pretrain.teacher=digits --out bad
 fails "pretrain.teacher: .*classifier.*expected a flow model" "one that is no flow" $base --set pretrain.teacher=mnist-classifier_a --out bad
 fails "pretrain.teacher: nobody.h5: not found" "one that is not there" $base --set pretrain.teacher=nobody --out bad
