@@ -42,6 +42,13 @@ const orw_option orw_pretrain_options[] = {
      "a model to distil, named as for base.init: its velocity is the target, and the data only say where it is asked. "
      "Empty or none: the target is x1 - x0",
      ORW_INCIDENTAL},
+    {"pretrain.guide", ORW_TEXT, "", "", 0, 0, NULL,
+     "with a teacher that takes no classes: a model that does, trained with pretrain.condition_dropout. What a class "
+     "changes in its velocity is added to the teacher's. Empty or none: no guide",
+     ORW_INCIDENTAL},
+    {"pretrain.guidance", ORW_REAL, "", "1", 0, 100, NULL,
+     "with a guide: that change counts so many times, as by solver.guidance, but at no cost when samples are drawn",
+     ORW_STAGE_LATER ORW_STAGE_BASE},
     {"pretrain.passes", ORW_INT, "", "1", 1, 1000, NULL,
      "with a teacher: each block of batches is learnt so often, and the teacher is asked once for it",
      ORW_STAGE_LATER ORW_STAGE_BASE},

@@ -33,7 +33,8 @@ typedef struct pretraining {
     orw_teacher *teacher; /* NULL: none */
 } pretraining;
 
-static const char key_of_start[] = "pretrain.start", key_of_teacher[] = "pretrain.teacher";
+static const char key_of_start[] = "pretrain.start", key_of_teacher[] = "pretrain.teacher",
+                  key_of_guide[] = "pretrain.guide";
 
 /* Which batch the update learns from: a new one, unless a teacher's lesson is repeated. */
 static int64_t batch_of(const pretraining *self) {
@@ -128,12 +129,13 @@ static int conditions_known(const orw_network *network) {
 }
 
 /* Of a teacher without conditions the student would learn to ignore its own. */
-static orw_status check_student(const orw_network *teacher, const orw_network *student) {
+static orw_status check_student(const orw_teacher *of, const orw_network *student) {
+    const orw_network *teacher = of->guide.network ? of->guide.network : of->model.network;
     const int width[] = {orw_network_condition_width(teacher), orw_network_condition_width(student)};
     if (width[0] == width[1] && conditions_known(teacher) == conditions_known(student)) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: it knows %d %s, the model to train %d %s; expected the same", key_of_teacher,
-                     conditions_known(teacher), width[0] > 1 ? "words" : "classes", conditions_known(student),
-                     width[1] > 1 ? "words" : "classes");
+    return orw_error(ORW_ERR_INPUT, "%s: it knows %d %s, the model to train %d %s; expected the same",
+                     of->guide.network ? key_of_guide : key_of_teacher, conditions_known(teacher),
+                     width[0] > 1 ? "words" : "classes", conditions_known(student), width[1] > 1 ? "words" : "classes");
 }
 
 /* The network says whether it wants conditions; the data must have them. */
@@ -144,7 +146,7 @@ static orw_status check(void *context) {
     if (wanted && wanted != self->shape.condition_width)
         return orw_error(ORW_ERR_INPUT, "the %s takes a condition of %d integers, but the data have %d per sample",
                          orw_network_kind(network), wanted, self->shape.condition_width);
-    if (self->teacher) ORW_CALL(check_student(self->teacher->model.network, network));
+    if (self->teacher) ORW_CALL(check_student(self->teacher, network));
     self->shape.condition_width = wanted;
     if (self->law.optimal) ORW_CALL(check_shards(self->config));
     if (!self->teacher) check_coupling(self, self->law.optimal); /* else the teacher's counts */
@@ -293,51 +295,87 @@ static orw_status begin(const orw_fit *fit, const orw_fit_recipe *recipe, orw_mo
     return (orw_model_is_given(fit->place->config, key_of_start) ? go_on : orw_fit_or_load)(fit, recipe, model);
 }
 
-/* Under other names a class would silently be another one. */
-static orw_status check_teacher(const orw_place *place, const pretraining *self, const char *path) {
+/* Under other names a class would silently be another one. `none`: it is also asked without a class. */
+static orw_status check_asked(const orw_place *place, const pretraining *self, const char *key, const char *path,
+                              const orw_network *network, bool none) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *origin = NULL;
-    const orw_network *network = self->teacher->model.network;
-    ORW_CALL(check_shape(&self->shape, key_of_teacher, path, network));
-    ORW_CALL(check_elsewhere(place, key_of_teacher, path));
+    ORW_CALL(check_shape(&self->shape, key, path, network));
+    ORW_CALL(check_elsewhere(place, key, path));
     ORW_CALL(check_origin(self, path, false));
     if (!orw_network_condition_width(network)) return ORW_OK;
     ORW_CALL(orw_dictionary_create(&origin));
-    ORW_CALL(orw_given_about(place->config, key_of_teacher, origin));
+    ORW_CALL(orw_given_about(place->config, key, origin));
     const char *learnt = orw_dictionary_get(origin, "data.classes");
     const char *asked = place->about ? orw_dictionary_get(place->about, "data.classes") : NULL;
     if (learnt && asked && !orw_classes_same(learnt, asked))
-        return orw_error(ORW_ERR_INPUT, "%s: %s knows the classes %.300s, expected %.300s", key_of_teacher, path,
-                         learnt, asked);
-    if (self->dropout > 0 && orw_always_conditioned(origin))
+        return orw_error(ORW_ERR_INPUT, "%s: %s knows the classes %.300s, expected %.300s", key, path, learnt, asked);
+    if (none && orw_always_conditioned(origin))
         return orw_error(ORW_ERR_INPUT,
-                         "pretrain.condition_dropout: found %g, but %s never saw a sample without its condition; "
-                         "expected 0",
-                         self->dropout, path);
+                         "%s: %s never saw a sample without its condition; expected a model that was trained with "
+                         "pretrain.condition_dropout%s",
+                         key, path, key == key_of_teacher ? ", or 0 for that key here" : "");
     return ORW_OK;
 }
 
-/* The result depends on the teacher's numbers, wherever they lie. */
+static orw_status open_guide(const orw_place *place, pretraining *self) {
+    char path[ORW_PATH];
+    orw_teacher *teacher = self->teacher;
+    if (conditions_known(teacher->model.network))
+        return orw_error(ORW_ERR_INPUT, "%s: found beside a teacher that takes conditions itself, expected none",
+                         key_of_guide);
+    ORW_CALL(orw_given_load(place->config, key_of_guide, path, &teacher->guide));
+    ORW_CALL(check_asked(place, self, key_of_guide, path, teacher->guide.network, true));
+    if (conditions_known(teacher->guide.network)) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: %s takes no classes, expected a model that does", key_of_guide, path);
+}
+
+/* The result depends on the numbers of teacher and guide, wherever they lie. */
+static orw_status open_teacher(const orw_place *place, pretraining *self, char **identity) {
+    char path[ORW_PATH], guide[64] = "";
+    orw_teacher *teacher = self->teacher;
+    ORW_CALL(orw_teacher_open(place->config, key_of_teacher, path, teacher));
+    ORW_CALL(check_asked(place, self, key_of_teacher, path, teacher->model.network, self->dropout > 0));
+    if (orw_model_is_given(place->config, key_of_guide)) {
+        ORW_CALL(open_guide(place, self));
+        snprintf(guide, sizeof guide, "%s = %s\n", key_of_guide, teacher->guide.digest);
+    }
+    if (asprintf(identity, "%s%s = %s\n%s", place->identity, key_of_teacher, teacher->model.digest, guide) >= 0)
+        return ORW_OK;
+    *identity = NULL;
+    return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
+}
+
 static orw_status distil(const orw_fit *untaught, const orw_fit_recipe *recipe, orw_model *model) {
     ORW_LOCAL(orw_teacher_close) orw_teacher teacher = {.tape = NULL};
     ORW_LOCAL(orw_free) char *identity = NULL;
-    char path[ORW_PATH];
     pretraining *self = recipe->context;
     orw_place place = *untaught->place;
     orw_fit fit = *untaught;
     self->teacher = &teacher;
-    orw_status status = orw_teacher_open(place.config, key_of_teacher, path, &teacher);
-    if (status == ORW_OK) status = check_teacher(&place, self, path);
-    if (status == ORW_OK &&
-        asprintf(&identity, "%s%s = %s\n", place.identity, key_of_teacher, teacher.model.digest) < 0) {
-        identity = NULL;
-        status = orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
-    }
+    orw_status status = orw_comm_agree(place.comm, open_teacher(&place, self, &identity));
     place.identity = identity;
     fit.place = &place;
-    status = orw_comm_agree(place.comm, status);
     if (status == ORW_OK) status = begin(&fit, recipe, model);
     self->teacher = NULL;
     return status;
+}
+
+/* Keys of distillation that would change nothing. */
+static orw_status check_lessons(const orw_config *config) {
+    const int passes = orw_config_int(config, "pretrain.passes");
+    const bool taught = orw_model_is_given(config, key_of_teacher), guided = orw_model_is_given(config, key_of_guide);
+    if (!taught && passes > 1)
+        return orw_error(ORW_ERR_INPUT, "pretrain.passes: found %d, expected 1 without pretrain.teacher", passes);
+    if (!taught && guided)
+        return orw_error(ORW_ERR_INPUT, "%s: found '%s', expected none without pretrain.teacher", key_of_guide,
+                         orw_config_text(config, key_of_guide));
+    if (!guided && orw_config_real(config, "pretrain.guidance") != 1)
+        return orw_error(ORW_ERR_INPUT, "pretrain.guidance: found %g, expected 1 without pretrain.guide",
+                         orw_config_real(config, "pretrain.guidance"));
+    if (passes == 1 && orw_config_bool(config, "pretrain.mirror"))
+        return orw_error(ORW_ERR_INPUT, "pretrain.mirror: found true, expected false with pretrain.passes = 1; "
+                                        "pretrain.flip mirrors the data");
+    return ORW_OK;
 }
 
 static orw_status run(const orw_place *place, pretraining *self, orw_model *model) {
@@ -358,12 +396,7 @@ static orw_status run(const orw_place *place, pretraining *self, orw_model *mode
                          .update = &self->update};
     const orw_fit_recipe recipe = {self, &self->field, describe, check, accept, NULL};
     const bool taught = orw_model_is_given(config, key_of_teacher);
-    if (orw_config_bool(config, "pretrain.mirror") && orw_config_int(config, "pretrain.passes") == 1)
-        return orw_error(ORW_ERR_INPUT, "pretrain.mirror: found true, expected false with pretrain.passes = 1; "
-                                        "pretrain.flip mirrors the data");
-    if (!taught && !orw_model_is_given(config, fit.init) && orw_config_int(config, "pretrain.passes") > 1)
-        return orw_error(ORW_ERR_INPUT, "pretrain.passes: found %d, expected 1 without pretrain.teacher",
-                         orw_config_int(config, "pretrain.passes"));
+    if (!orw_model_is_given(config, fit.init)) ORW_CALL(check_lessons(config));
     const char *const key = taught ? key_of_teacher : key_of_start;
     if (!orw_model_is_given(config, key) || !orw_model_is_given(config, fit.init))
         return (taught ? distil : begin)(&fit, &recipe, model);

@@ -15,6 +15,7 @@ orw_status orw_teacher_open(const orw_config *config, const char *key, char *pat
     *self = (orw_teacher){.passes = orw_config_int(config, "pretrain.passes"),
                           .block = orw_config_int(config, "pretrain.block"),
                           .mirrors = orw_config_bool(config, "pretrain.mirror"),
+                          .guidance = (float)orw_config_real(config, "pretrain.guidance"),
                           .batch = orw_config_int(config, "pretrain.batch")};
     ORW_CALL(orw_given_load(config, key, path, &self->model));
     orw_network_shape(self->model.network, &height, &width, &channels);
@@ -31,6 +32,7 @@ void orw_teacher_close(orw_teacher *self) {
     orw_tape_destroy(&self->tape);
     free(self->answered);
     free(self->answer);
+    orw_model_clear(&self->guide);
     orw_model_clear(&self->model);
 }
 
@@ -57,6 +59,22 @@ static const orw_tensor *ask(orw_teacher *self, int count, const float *t, const
     return orw_field_velocity(&field, self->tape, NULL, count, when, where, conditions);
 }
 
+/* v += scale (the guide's velocity); conditions NULL: under no class. */
+static orw_status add_guide(orw_teacher *self, float scale, int count, const float *t, const float *xt,
+                            const int *conditions, float *v) {
+    const orw_field field = {self->guide.network, self->guide.values};
+    orw_tape_begin(self->tape, false);
+    const size_t bytes = (size_t)count * (size_t)orw_network_condition_width(field.network) * sizeof(int);
+    int *none = orw_tape_scratch(self->tape, bytes);
+    if (!none) return orw_tape_status(self->tape);
+    memset(none, -1, bytes);
+    const orw_tensor *found =
+        orw_field_velocity(&field, self->tape, NULL, count, t, xt, conditions ? conditions : none);
+    ORW_CALL(orw_tape_status(self->tape));
+    for (size_t k = 0; k < (size_t)count * self->D; k++) v[k] += scale * found->data[k];
+    return ORW_OK;
+}
+
 /* Left and right of `count` images, in place. */
 static void mirror(const orw_network *network, int count, float *x) {
     int height, width, channels;
@@ -77,9 +95,13 @@ orw_status orw_teacher_answer(orw_teacher *self, int64_t update, int first, int 
     const size_t bytes = (size_t)count * self->D * sizeof *v;
     float *answer = self->answer + at * self->D;
     if (self->answered[at] != lesson + 1) {
-        const orw_tensor *found = ask(self, count, t, xt, conditions);
+        const orw_tensor *found = ask(self, count, t, xt, self->guide.network ? NULL : conditions);
         ORW_CALL(orw_tape_status(self->tape));
         memcpy(answer, found->data, bytes);
+        if (self->guide.network) {
+            ORW_CALL(add_guide(self, self->guidance, count, t, xt, conditions, answer));
+            ORW_CALL(add_guide(self, -self->guidance, count, t, xt, NULL, answer));
+        }
         self->answered[at] = lesson + 1;
     }
     memcpy(v, answer, bytes);

@@ -8,6 +8,8 @@
  * pretrain.block, each learnt pretrain.passes times. Answers are only a cache: no checkpoint holds them. */
 typedef struct orw_teacher {
     orw_model model;
+    orw_model guide; /* without a network: none. Else the answer gains guidance (its v under the class - under none) */
+    float guidance;
     orw_tape *tape;
     int passes, block, batch;
     bool mirrors;

@@ -13,8 +13,14 @@ typedef struct kept {
     char text[64];
 } kept;
 
+/* A base model with classes is asked for each in turn. */
 static orw_status load_images(orw_experiment *self) {
-    ORW_CALL(orw_images_load(self->program->config, self->program->about, &self->images));
+    const orw_config *config = self->program->config;
+    int height, width, channels, classes = 0;
+    if (orw_model_is_given(config, "base.init") && strcmp(orw_config_text(config, "data.set"), "none") != 0)
+        ORW_CALL(orw_given_shape(config, "base.init", &height, &width, &channels, &classes));
+    ORW_CALL(classes ? orw_classes_load(self) : orw_images_load(config, self->program->about, &self->images));
+    self->host.models = NULL; /* this program has no keys for one */
     orw_log("data: %d training and %d test images of %s", self->images.train->count, self->images.test->count,
             self->images.train->name);
     return orw_same_classes(self->images.train, self->images.test);

@@ -91,8 +91,36 @@ run $base --set model.classes=60 --set pretrain.updates=20 --out classes
 cp classes/finetune/base/model.h5 teacher.h5
 run $taught --set model.classes=60 --set pretrain.start=./teacher.h5 --set pretrain.updates=40 --out classes-itself
 is "$status $(losses classes-itself 1,40 | sort -u)" "0 0" "a teacher of classes is asked under each sample's"
-fails "pretrain.condition_dropout: found 0.1, but .* never saw a sample without" "but not for what it never learnt" \
+fails "pretrain.teacher: .* never saw a sample without" "but not for what it never learnt" \
     $taught --set model.classes=60 --set pretrain.condition_dropout=0.1 --out bad
+
+# With a guide the target is the teacher's velocity plus `guidance` times what the class changes in the guide's. An untrained student
+# says 0, so its loss is the target's mean square: a parabola in `guidance`.
+run $base --set model.classes=60 --set pretrain.condition_dropout=0.3 --out guide
+cp guide/finetune/base/model.h5 guide.h5
+guided="$taught --set pretrain.teacher=./moved.h5 --set model.classes=60 --set pretrain.guide=./guide.h5 --set pretrain.rate=0 --set pretrain.updates=8"
+for scale in 0 4 8 12; do run $guided --set pretrain.guidance=$scale --out guided$scale; done
+is "$(losses guided0 1,8)" "$(losses still 1,8)" "guidance 0 leaves the teacher's target"
+awk -v a="$(mean guided0 1,8)" -v b="$(mean guided4 1,8)" -v c="$(mean guided8 1,8)" -v d="$(mean guided12 1,8)" \
+    'BEGIN { bend = a - 2 * b + c; exit !(bend > 1e-3 && (b - 2 * c + d - bend)^2 < (0.01 * bend)^2) }'
+report $? "the target is linear in pretrain.guidance"
+run $guided --set pretrain.condition_dropout=1 --set pretrain.guidance=0 --out classless0
+run $guided --set pretrain.condition_dropout=1 --set pretrain.guidance=4 --out classless
+awk "BEGIN { exit !(($(mean classless 1,8) / $(mean classless0 1,8) - 1)^2 < 1e-10) }"
+report $? "without a class the guide adds nothing"
+near() { run $guided --set pretrain.start=./guide.h5 --set pretrain.guidance="$1" --out "near$1"; mean "near$1" 1,8; }
+awk "BEGIN { exit !($(near 1) < $(near 0) && $(near 1) < $(near 3)) }"
+report $? "guidance 1 is nearest to the guide itself"
+run $guided --set pretrain.guidance=4 --set pretrain.guide=./guided0/finetune/base/model.h5 --out guided4
+like "$err" "never saw a sample without" "a guide has to know samples without a class"
+cp classless/finetune/base/model.h5 guide.h5
+run $guided --set pretrain.guidance=4 --out guided4
+like "$err" "was made with other settings" "another guide under the same name makes another model"
+fails "pretrain.guide: .*moved.h5 takes no classes" "a guide without classes" $guided --set pretrain.guide=./moved.h5 --out bad
+fails "pretrain.guide: it knows 60 classes, the model to train 0" "a student without" $guided --set model.classes=0 --out bad
+fails "pretrain.guide: found beside a teacher that takes conditions" "a teacher with" $guided --set pretrain.teacher=./teacher.h5 --out bad
+fails "pretrain.guide: found './guide.h5', expected none without" "a guide without a teacher" $base --set pretrain.guide=./guide.h5 --out bad
+fails "pretrain.guidance: found 3, expected 1 without" "guidance without a guide" $taught --set pretrain.guidance=3 --out bad
 is "$(find bad -name '*.h5*')" "" "nothing was written with bad teachers"
 
 done_testing
