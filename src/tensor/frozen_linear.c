@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "extents.h"
+#include "frozen_paired.h"
 
 enum { LEAST_ROWS = 16, ROWS = 512, SUMMED = 384, COLUMNS = 128 };
 
@@ -16,11 +17,11 @@ static int padded(int extent) {
     return orw_round_up(extent, ORW_BLOCK);
 }
 
-size_t orw_frozen_count(int outputs, int inputs) {
+static size_t count_plain(int outputs, int inputs) {
     return (size_t)padded(outputs) * ((size_t)padded(inputs) + 1);
 }
 
-void orw_frozen_fill(const orw_frozen *layer, const float *w, const float *b) {
+static void fill_plain(const orw_frozen *layer, const float *w, const float *b) {
     const int N = layer->outputs, K = layer->inputs;
     float *to = layer->numbers;
     for (int n = 0; n < padded(N); n++) *to++ = n < N ? b[n] : 0;
@@ -84,18 +85,36 @@ static void multiply_ragged(orw_tape *tape, const orw_frozen *layer, const float
     orw_kernels()->copy_rows(to, N, y, (size_t)layer->outputs, (size_t)rows, layer->outputs, false);
 }
 
+static void multiply_plain(orw_tape *tape, const orw_frozen *layer, const float *x, int rows, float *y) {
+    const bool ragged = rows < LEAST_ROWS || layer->outputs % ORW_BLOCK || layer->inputs % ORW_BLOCK;
+    (ragged ? multiply_ragged : multiply)(tape, layer, x, rows, y);
+}
+
+static const orw_frozen_way *way(void) {
+    static const orw_frozen_way plain = {count_plain, fill_plain, multiply_plain};
+    const orw_frozen_way *paired = orw_frozen_paired();
+    return paired ? paired : &plain;
+}
+
+size_t orw_frozen_count(int outputs, int inputs) {
+    return way()->count(outputs, inputs);
+}
+
+void orw_frozen_fill(const orw_frozen *layer, const float *w, const float *b) {
+    way()->fill(layer, w, b);
+}
+
 orw_tensor *orw_frozen_linear(orw_tape *tape, const orw_tensor *x, const orw_frozen *layer, orw_activation activation) {
     if (!x || orw_tape_failed(tape)) return NULL;
     if (x->rank != 3 || orw_last(x) != layer->inputs)
         return orw_tape_fail(tape, ORW_ERR_INTERNAL, "frozen_linear: x %s, %d inputs", SHAPE(x), layer->inputs);
     orw_tensor *y = orw_tape_tensor(tape, 3, (int[]){x->shape[0], x->shape[1], layer->outputs});
     const size_t all = orw_rows(x), N = (size_t)layer->outputs, K = (size_t)layer->inputs;
-    const bool ragged = all < LEAST_ROWS || N % ORW_BLOCK || K % ORW_BLOCK;
     orw_tape_count(tape, 1, (double)(all * N * K));
     for (size_t first = 0, parts = (all + ROWS - 1) / ROWS, rows; y && parts > 0; first += rows, parts--) {
         const orw_arena_mark mark = orw_tape_save(tape);
         rows = (all - first) / parts;
-        (ragged ? multiply_ragged : multiply)(tape, layer, x->data + first * K, (int)rows, y->data + first * N);
+        way()->multiply(tape, layer, x->data + first * K, (int)rows, y->data + first * N);
         orw_tape_restore(tape, mark);
         if (orw_tape_failed(tape)) return NULL;
         activate(activation, y->data + first * N, rows * N);

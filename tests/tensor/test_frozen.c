@@ -27,6 +27,35 @@ static void check(orw_tape *tape, int rows, int N, int K) {
     ok(memcmp(last->data, y->data + (rows - 1) * N, (size_t)N * sizeof(float)) == 0, "a row alone has the same bits");
 }
 
+/* Rows of x and of W of any size, zero too, with one input a thousand times the others, as transformers have them. */
+static void check_scales(orw_tape *tape) {
+    enum { ROWS = 5, K = 768 };
+    static const float size[ROWS] = {0, 1e-9f, 1e-3f, 1, 1e7f}, b[ROWS] = {0};
+    static float w[ROWS * K];
+    orw_stream stream = orw_stream_open(2, ORW_PURPOSE_TEST, 0, 0);
+    orw_tape_begin(tape, false);
+    orw_tensor *x = orw_tape_tensor(tape, 3, (int[]){1, ROWS, K});
+    const orw_frozen layer = {ROWS, K, orw_tape_scratch(tape, orw_frozen_count(ROWS, K) * sizeof(float))};
+    orw_stream_normals(&stream, x->data, ROWS * K);
+    orw_stream_normals(&stream, w, ROWS * K);
+    for (int i = 0; i < ROWS * K; i++) {
+        x->data[i] *= size[i / K] * (i % K == 7 ? 1000 : 1);
+        w[i] *= size[i / K];
+    }
+    orw_frozen_fill(&layer, w, b);
+    const orw_tensor *y = orw_frozen_linear(tape, x, &layer, ORW_ACTIVATION_NONE);
+    int wrong = 0;
+    for (int i = 0; i < ROWS * ROWS; i++) {
+        double sum = 0, left = 0, right = 0;
+        for (int k = 0; k < K; k++) {
+            const double from = x->data[i / ROWS * K + k], weight = w[i % ROWS * K + k];
+            sum += from * weight, left += from * from, right += weight * weight;
+        }
+        wrong += !(fabs(y->data[i] - sum) <= 2e-7 * sqrt(left * right));
+    }
+    ok(wrong == 0, "rows from 0 to 1e7: errors are 2e-7 of the rows' lengths at most (%d are larger)", wrong);
+}
+
 int main(void) {
     orw_tape *tape;
     if (orw_tape_create(&tape) != ORW_OK) return 1;
@@ -34,6 +63,9 @@ int main(void) {
     check(tape, 15, 131, 389);
     check(tape, 1031, 16, 32);
     check(tape, 513, 5, 3);
+    check(tape, 64, 40, 100);
+    check(tape, 196, 48, 96);
+    check_scales(tape);
     orw_tape_destroy(&tape);
     return done_testing();
 }
