@@ -16,6 +16,7 @@ orw_status orw_teacher_open(const orw_config *config, const char *key, char *pat
                           .block = orw_config_int(config, "pretrain.block"),
                           .mirrors = orw_config_bool(config, "pretrain.mirror"),
                           .guidance = (float)orw_config_real(config, "pretrain.guidance"),
+                          .ramp = (float)orw_config_real(config, "pretrain.guidance_ramp"),
                           .batch = orw_config_int(config, "pretrain.batch")};
     ORW_CALL(orw_given_load(config, key, path, &self->model));
     orw_network_shape(self->model.network, &height, &width, &channels);
@@ -59,8 +60,13 @@ static const orw_tensor *ask(orw_teacher *self, int count, const float *t, const
     return orw_field_velocity(&field, self->tape, NULL, count, when, where, conditions);
 }
 
-/* v += scale (the guide's velocity); conditions NULL: under no class. */
-static orw_status add_guide(orw_teacher *self, float scale, int count, const float *t, const float *xt,
+/* Near noise, strong guidance costs variety and makes colours loud (Kynkaanniemi et al. 2024, arXiv 2404.07724). */
+static float guidance_at(const orw_teacher *self, float t) {
+    return t < self->ramp ? 1 + (self->guidance - 1) * t / self->ramp : self->guidance;
+}
+
+/* v += sign guidance (the guide's velocity); conditions NULL: under no class. */
+static orw_status add_guide(orw_teacher *self, float sign, int count, const float *t, const float *xt,
                             const int *conditions, float *v) {
     const orw_field field = {self->guide.network, self->guide.values};
     orw_tape_begin(self->tape, false);
@@ -71,7 +77,8 @@ static orw_status add_guide(orw_teacher *self, float scale, int count, const flo
     const orw_tensor *found =
         orw_field_velocity(&field, self->tape, NULL, count, t, xt, conditions ? conditions : none);
     ORW_CALL(orw_tape_status(self->tape));
-    for (size_t k = 0; k < (size_t)count * self->D; k++) v[k] += scale * found->data[k];
+    for (size_t k = 0; k < (size_t)count * self->D; k++)
+        v[k] += sign * guidance_at(self, t[k / self->D]) * found->data[k];
     return ORW_OK;
 }
 
@@ -99,8 +106,8 @@ orw_status orw_teacher_answer(orw_teacher *self, int64_t update, int first, int 
         ORW_CALL(orw_tape_status(self->tape));
         memcpy(answer, found->data, bytes);
         if (self->guide.network) {
-            ORW_CALL(add_guide(self, self->guidance, count, t, xt, conditions, answer));
-            ORW_CALL(add_guide(self, -self->guidance, count, t, xt, NULL, answer));
+            ORW_CALL(add_guide(self, 1, count, t, xt, conditions, answer));
+            ORW_CALL(add_guide(self, -1, count, t, xt, NULL, answer));
         }
         self->answered[at] = lesson + 1;
     }

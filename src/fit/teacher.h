@@ -9,7 +9,7 @@
 typedef struct orw_teacher {
     orw_model model;
     orw_model guide; /* without a network: none. Else the answer gains guidance (its v under the class - under none) */
-    float guidance;
+    float guidance, ramp;
     orw_tape *tape;
     int passes, block, batch;
     bool mirrors;

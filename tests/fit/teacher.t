@@ -104,6 +104,10 @@ is "$(losses guided0 1,8)" "$(losses still 1,8)" "guidance 0 leaves the teacher'
 awk -v a="$(mean guided0 1,8)" -v b="$(mean guided4 1,8)" -v c="$(mean guided8 1,8)" -v d="$(mean guided12 1,8)" \
     'BEGIN { bend = a - 2 * b + c; exit !(bend > 1e-3 && (b - 2 * c + d - bend)^2 < (0.01 * bend)^2) }'
 report $? "the target is linear in pretrain.guidance"
+halfway="$guided --set pretrain.time=logit_normal --set pretrain.time_scale=0"
+run $halfway --set pretrain.guidance=9 --set pretrain.guidance_ramp=1 --out ramped
+run $halfway --set pretrain.guidance=5 --set pretrain.guidance_ramp=0.4 --out risen
+is "$status $(losses ramped 1,8)" "0 $(losses risen 1,8)" "halfway up a ramp from 1 to 9 it is 5"
 run $guided --set pretrain.condition_dropout=1 --set pretrain.guidance=0 --out classless0
 run $guided --set pretrain.condition_dropout=1 --set pretrain.guidance=4 --out classless
 awk "BEGIN { exit !(($(mean classless 1,8) / $(mean classless0 1,8) - 1)^2 < 1e-10) }"
