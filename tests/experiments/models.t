@@ -20,7 +20,7 @@ for file in "$ORW_ROOT"/data/models/*.h5; do
     name=$(basename "$file" .h5)
     conf=${name%%-*} place=base
     unset ORW_DATA
-    if [ "$conf" = cifar10 ]; then
+    if [ "$conf" = cifar10 ] || [ "$conf" = photos ]; then
         if [ ! -e "$photographs/cifar10" ]; then
             skip "no ORW_PHOTOGRAPHS/cifar10: data/models/$name.h5 is not tried"
             continue
@@ -30,7 +30,7 @@ for file in "$ORW_ROOT"/data/models/*.h5; do
     case $name in *-*) place=${name#*-} ;; esac
     of=$("$orw" export --provenance "$file" | sed -n 's/^program\t//p')
     if [ "$place" = base ]; then
-        run "$BUILD/bin/$of" "$ORW_ROOT/data/models/$conf.conf" --stage base --set "base.init=$name" --out "bundled-$name"
+        run "$BUILD/bin/$of" "$ORW_ROOT/data/models/$conf.conf" --stage base --set pretrain.teacher=none --set "base.init=$name" --out "bundled-$name"
         is "$status" 0 "data/models/$name.h5 is taken by $of: $(tail -n 1 tap.err)"
     else # all that the stage would train is taken, in one run
         if [ ! -e "bundled-$conf-$of.log" ]; then
