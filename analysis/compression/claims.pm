@@ -32,7 +32,7 @@ sub judge {
     my $as_small = measured_later($data, 'tilted')->{orw} || {};
     # The paper's numbers are of CIFAR-10.
     my $dataset = ($about->{'data.train'} // 'unknown') =~ /^(\S+)/ ? $1 : 'unknown';
-    $paper = {} unless $dataset =~ /^cifar10/;
+    $paper = {} unless $dataset =~ /^cifar10(?!-drawn)/;
     my @alphas = sort { $a <=> $b } keys %{ $runs->{orw} || {} };
     my @rows = (rewards($runs, $as_small, \@alphas, $paper), distances($runs, \@alphas, $paper), blank($runs), online_over_offline($runs));
     $_->{dataset} = $dataset for @rows;

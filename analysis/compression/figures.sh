@@ -30,7 +30,7 @@ at_end() {
 
 # The paper's values of a quantity by alpha: they are of CIFAR-10.
 paper_by_alpha() { # paper_by_alpha CLAIM QUANTITY
-    case $dataset in cifar10*) ;; *) return 0 ;; esac
+    case $dataset in cifar10-drawn*) return 0 ;; cifar10*) ;; *) return 0 ;; esac
     awk -F '\t' -v claim="$1" -v quantity="$2" '$1 == claim && $2 == quantity && $3 ~ /^alpha=/ { a = $3; sub(/alpha=/, "", a); print a "\t" $4 }' \
         "$root/analysis/paper/values.tsv" > "$data/paper-$1.tsv"
     printf 'paper-%s.tsv' "$1"

@@ -31,13 +31,14 @@ typedef struct fit_state {
     float window[2]; /* sums of loss and gradient norm since the last row */
     int64_t updates, batch, in_window;
     double began;
-    bool muon;
+    float *muon; /* room for its step; NULL: AdamW moves everything */
 } fit_state;
 
 static void close_state(fit_state *state) {
     orw_work_close(&state->work);
     orw_optimiser_destroy(&state->optimiser);
     orw_engine_destroy(&state->engine);
+    free(state->muon);
     free(state->gradient);
     free(state->average);
 }
@@ -56,6 +57,21 @@ static orw_status open_work(fit_state *state) {
     return orw_work_table(&state->work, "timing", timing_columns, &state->timing);
 }
 
+/* Frozen numbers, such as a transformer's positions, are the network's and not among the values. */
+static orw_status copy_start(const orw_model *start, const orw_network *network, float *values) {
+    memcpy(values, start->values, orw_network_size(network) * sizeof *values);
+    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+        const orw_parameter *parameter = orw_network_parameter(network, i);
+        if (!parameter->frozen) continue;
+        float *numbers = malloc(parameter->count * sizeof *numbers);
+        if (!numbers) return orw_error(ORW_ERR_SYSTEM, "no memory for %s", parameter->name);
+        orw_parameter_export(orw_network_parameter(start->network, i), start->values, numbers);
+        orw_parameter_import(parameter, numbers, values);
+        free(numbers);
+    }
+    return ORW_OK;
+}
+
 static orw_status open_state(fit_state *state, const orw_fit *fit, float *values) {
     const orw_config *config = fit->place->config;
     char key[64];
@@ -68,13 +84,15 @@ static orw_status open_state(fit_state *state, const orw_fit *fit, float *values
     ORW_CALL(orw_engine_create(fit->place->comm, &plan, P, &state->engine));
     ORW_CALL(orw_optimiser_create(P, &state->optimiser));
     orw_optimiser_configure(state->optimiser, config, fit->section, state->updates);
-    state->muon = !strcmp(fit->section, "pretrain") && !strcmp(orw_config_text(config, "pretrain.optimiser"), "muon");
+    snprintf(key, sizeof key, "%s.optimiser", fit->section);
+    if (orw_config_has(config, key) && strcmp(orw_config_text(config, key), "muon") == 0)
+        ORW_CALL(orw_muon_room(fit->network, &state->muon));
     state->average = orw_network_values(fit->network);
     state->gradient = aligned_alloc(64, (P + ORW_REPORT_SLOTS) * sizeof(float));
     if (!state->average || !state->gradient)
         return orw_error(ORW_ERR_SYSTEM, "no memory for a model of %zu parameters", P);
     if (fit->start)
-        memcpy(values, fit->start->values, P * sizeof(float));
+        ORW_CALL(copy_start(fit->start, fit->network, values));
     else
         orw_network_initialise(fit->network, orw_section_seed(config, fit->section), values);
     memcpy(state->average, values, P * sizeof(float));
@@ -96,7 +114,7 @@ static orw_status update(fit_state *state) {
     size_t P = orw_network_size(fit->network);
     *fit->update = state->optimiser->step;
     ORW_CALL(orw_engine_gradient(state->engine, fit->loss, fit->context, state->gradient));
-    ORW_CALL(state->muon ? orw_muon_step(state->optimiser, fit->network, state->values, state->gradient)
+    ORW_CALL(state->muon ? orw_muon_step(state->optimiser, fit->network, state->values, state->gradient, state->muon)
                          : orw_optimiser_step(state->optimiser, state->values, state->gradient));
     /* The average forgets the start faster: decay (1+n)/(10+n) until it reaches its final value. */
     double n = (double)state->optimiser->step, decay = (1 + n) / (10 + n);

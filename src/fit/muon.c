@@ -52,13 +52,22 @@ static bool is_matrix(const orw_parameter *parameter, int *rows, int *columns) {
     return outputs >= LEAST_SIDE && parameter->shape[1] >= LEAST_SIDE;
 }
 
+orw_status orw_muon_room(const orw_network *network, float **room) {
+    size_t most = 1;
+    for (int i = 0, rows, columns; i < orw_network_parameter_count(network); i++) {
+        if (!is_matrix(orw_network_parameter(network, i), &rows, &columns)) continue;
+        const size_t n = (size_t)(rows < columns ? rows : columns), needed = (size_t)rows * (size_t)columns + 4 * n * n;
+        if (needed > most) most = needed;
+    }
+    *room = malloc(most * sizeof **room);
+    return *room ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for Muon's %zu numbers", most);
+}
+
 /* Nesterov's momentum. The step's root mean square is about 0.2 of the rate, like AdamW's, so that one rate serves both
  * (Liu et al. 2025, arXiv 2502.16982). */
-static orw_status move_matrix(const orw_optimiser *optimiser, int rows, int columns, float *moment, float *values,
-                              float *gradient) {
+static void move_matrix(const orw_optimiser *optimiser, int rows, int columns, float *moment, float *values,
+                        float *gradient, float *direction) {
     const size_t count = (size_t)rows * (size_t)columns, n = (size_t)(rows < columns ? rows : columns);
-    float *direction = malloc((count + 4 * n * n) * sizeof *direction);
-    if (!direction) return orw_error(ORW_ERR_SYSTEM, "no memory for Muon's step on %d x %d weights", rows, columns);
     for (size_t i = 0; i < count; i++) {
         moment[i] = momentum * moment[i] + gradient[i];
         gradient[i] += momentum * moment[i];
@@ -67,18 +76,17 @@ static orw_status move_matrix(const orw_optimiser *optimiser, int rows, int colu
     const float rate = (float)(optimiser->rate_now * 0.2 * sqrt((double)(count / n)));
     const float keep = (float)(1 - optimiser->rate_now * optimiser->weight_decay);
     for (size_t i = 0; i < count; i++) values[i] = keep * values[i] - rate * direction[i];
-    free(direction);
-    return ORW_OK;
 }
 
-orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient) {
+orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
+                         float *room) {
     ORW_CALL(orw_optimiser_advance(optimiser, gradient));
     for (int i = 0; i < orw_network_parameter_count(network); i++) {
         const orw_parameter *parameter = orw_network_parameter(network, i);
         const size_t at = parameter->offset;
         int rows, columns;
         if (is_matrix(parameter, &rows, &columns))
-            ORW_CALL(move_matrix(optimiser, rows, columns, optimiser->moment1 + at, values + at, gradient + at));
+            move_matrix(optimiser, rows, columns, optimiser->moment1 + at, values + at, gradient + at, room);
         else if (!parameter->frozen)
             orw_optimiser_move(optimiser, at, parameter->count, values, gradient);
     }

@@ -360,22 +360,31 @@ static orw_status distil(const orw_fit *untaught, const orw_fit_recipe *recipe, 
     return status;
 }
 
-/* Keys of distillation that would change nothing. */
-static orw_status check_lessons(const orw_config *config) {
-    const int passes = orw_config_int(config, "pretrain.passes");
+/* A key of distillation that would change nothing. */
+static orw_status check_needs(const orw_config *config, const char *key, double preset, bool has, const char *what) {
+    const double found = strtod(orw_config_raw(config, key), NULL); /* whole or not */
+    if (has || found == preset) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: found %g, expected %g without %s", key, found, preset, what);
+}
+
+static orw_status check_lessons(const pretraining *self) {
+    const orw_config *config = self->config;
     const bool taught = orw_model_is_given(config, key_of_teacher), guided = orw_model_is_given(config, key_of_guide);
-    if (!taught && passes > 1)
-        return orw_error(ORW_ERR_INPUT, "pretrain.passes: found %d, expected 1 without pretrain.teacher", passes);
+    const bool again = orw_config_int(config, "pretrain.passes") > 1,
+               mirrors = orw_config_bool(config, "pretrain.mirror");
     if (!taught && guided)
         return orw_error(ORW_ERR_INPUT, "%s: found '%s', expected none without pretrain.teacher", key_of_guide,
                          orw_config_text(config, key_of_guide));
-    if (!guided && orw_config_real(config, "pretrain.guidance") != 1)
-        return orw_error(ORW_ERR_INPUT, "pretrain.guidance: found %g, expected 1 without pretrain.guide",
-                         orw_config_real(config, "pretrain.guidance"));
-    if (passes == 1 && orw_config_bool(config, "pretrain.mirror"))
-        return orw_error(ORW_ERR_INPUT, "pretrain.mirror: found true, expected false with pretrain.passes = 1; "
-                                        "pretrain.flip mirrors the data");
-    return ORW_OK;
+    if (mirrors && self->shape.condition_width > 1)
+        return orw_error(
+            ORW_ERR_INPUT,
+            "pretrain.mirror: found true, expected false: a mirrored image makes its caption's left and right untrue");
+    if (mirrors && !again)
+        return orw_error(ORW_ERR_INPUT, "pretrain.mirror: found true, expected false with pretrain.passes = 1");
+    ORW_CALL(check_needs(config, "pretrain.passes", 1, taught, key_of_teacher));
+    ORW_CALL(check_needs(config, "pretrain.block", 32, again, "more pretrain.passes"));
+    ORW_CALL(check_needs(config, "pretrain.guidance", 1, guided, key_of_guide));
+    return check_needs(config, "pretrain.guidance_ramp", 0, guided, key_of_guide);
 }
 
 static orw_status run(const orw_place *place, pretraining *self, orw_model *model) {
@@ -396,8 +405,10 @@ static orw_status run(const orw_place *place, pretraining *self, orw_model *mode
                          .update = &self->update};
     const orw_fit_recipe recipe = {self, &self->field, describe, check, accept, NULL};
     const bool taught = orw_model_is_given(config, key_of_teacher);
-    if (!orw_model_is_given(config, fit.init)) ORW_CALL(check_lessons(config));
-    const char *const key = taught ? key_of_teacher : key_of_start;
+    if (!orw_model_is_given(config, fit.init)) ORW_CALL(check_lessons(self));
+    const char *const key = taught                                     ? key_of_teacher
+                            : orw_model_is_given(config, key_of_guide) ? key_of_guide
+                                                                       : key_of_start;
     if (!orw_model_is_given(config, key) || !orw_model_is_given(config, fit.init))
         return (taught ? distil : begin)(&fit, &recipe, model);
     return orw_error(ORW_ERR_INPUT, "%s: found '%s' beside %s = %s, with which nothing is trained; expected %s = none",

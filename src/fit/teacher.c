@@ -43,15 +43,20 @@ int64_t orw_teacher_lesson(const orw_teacher *self, int64_t update) {
 }
 
 /* The error of a network that predicts noise counts 1 / t times. Like a solver of 12 steps (src/flow/field.c), its
- * student does not ask it before t = 1 / 24, but where the path's noise has got by then. NULL: see the tape's status.
+ * student does not ask it before t = 1 / 24, but where the path's noise has got by then. Without conditions it is asked
+ * under none. NULL: see the tape's status.
  */
-static const orw_tensor *ask(orw_teacher *self, int count, const float *t, const float *xt, const int *conditions) {
-    const orw_field field = {self->model.network, self->model.values};
+static const orw_tensor *ask(orw_teacher *self, const orw_model *model, int count, const float *t, const float *xt,
+                             const int *conditions) {
+    const orw_field field = {model->network, model->values};
+    const size_t bytes = (size_t)count * (size_t)orw_network_condition_width(field.network) * sizeof *conditions;
     const float earliest = orw_diffusion_damping(field.network, ORW_DIFFUSION_GAIN, 0) < 1 ? 1.0f / 24 : 0;
     orw_tape_begin(self->tape, false);
     float *when = orw_tape_scratch(self->tape, (size_t)count * sizeof *when);
     float *where = orw_tape_scratch(self->tape, (size_t)count * self->D * sizeof *where);
-    if (!when || !where) return NULL;
+    int *none = orw_tape_scratch(self->tape, bytes + 1);
+    if (!when || !where || !none) return NULL;
+    if (!conditions && bytes) conditions = memset(none, -1, bytes);
     for (size_t i = 0; i < (size_t)count; i++) {
         const float left = t[i] < earliest ? (1 - earliest) / (1 - t[i]) : 1;
         when[i] = t[i] < earliest ? earliest : t[i];
@@ -68,14 +73,7 @@ static float guidance_at(const orw_teacher *self, float t) {
 /* v += sign guidance (the guide's velocity); conditions NULL: under no class. */
 static orw_status add_guide(orw_teacher *self, float sign, int count, const float *t, const float *xt,
                             const int *conditions, float *v) {
-    const orw_field field = {self->guide.network, self->guide.values};
-    orw_tape_begin(self->tape, false);
-    const size_t bytes = (size_t)count * (size_t)orw_network_condition_width(field.network) * sizeof(int);
-    int *none = orw_tape_scratch(self->tape, bytes);
-    if (!none) return orw_tape_status(self->tape);
-    memset(none, -1, bytes);
-    const orw_tensor *found =
-        orw_field_velocity(&field, self->tape, NULL, count, t, xt, conditions ? conditions : none);
+    const orw_tensor *found = ask(self, &self->guide, count, t, xt, conditions);
     ORW_CALL(orw_tape_status(self->tape));
     for (size_t k = 0; k < (size_t)count * self->D; k++)
         v[k] += sign * guidance_at(self, t[k / self->D]) * found->data[k];
@@ -102,7 +100,7 @@ orw_status orw_teacher_answer(orw_teacher *self, int64_t update, int first, int 
     const size_t bytes = (size_t)count * self->D * sizeof *v;
     float *answer = self->answer + at * self->D;
     if (self->answered[at] != lesson + 1) {
-        const orw_tensor *found = ask(self, count, t, xt, self->guide.network ? NULL : conditions);
+        const orw_tensor *found = ask(self, &self->model, count, t, xt, self->guide.network ? NULL : conditions);
         ORW_CALL(orw_tape_status(self->tape));
         memcpy(answer, found->data, bytes);
         if (self->guide.network) {

@@ -16,9 +16,10 @@ typedef struct kept {
 /* A base model with classes is asked for each in turn. */
 static orw_status load_images(orw_experiment *self) {
     const orw_config *config = self->program->config;
-    int height, width, channels, classes = 0;
-    if (orw_model_is_given(config, "base.init") && strcmp(orw_config_text(config, "data.set"), "none") != 0)
+    int height, width, channels, classes = orw_config_int(config, "model.classes");
+    if (orw_model_is_given(config, "base.init"))
         ORW_CALL(orw_given_shape(config, "base.init", &height, &width, &channels, &classes));
+    if (strcmp(orw_config_text(config, "data.set"), "none") == 0) classes = 0; /* which is then refused */
     ORW_CALL(classes ? orw_classes_load(self) : orw_images_load(config, self->program->about, &self->images));
     self->host.models = NULL; /* this program has no keys for one */
     orw_log("data: %d training and %d test images of %s", self->images.train->count, self->images.test->count,

@@ -125,6 +125,16 @@ fails "pretrain.guide: it knows 60 classes, the model to train 0" "a student wit
 fails "pretrain.guide: found beside a teacher that takes conditions" "a teacher with" $guided --set pretrain.teacher=./teacher.h5 --out bad
 fails "pretrain.guide: found './guide.h5', expected none without" "a guide without a teacher" $base --set pretrain.guide=./guide.h5 --out bad
 fails "pretrain.guidance: found 3, expected 1 without" "guidance without a guide" $taught --set pretrain.guidance=3 --out bad
+fails "pretrain.guidance_ramp: found 0.3, expected 0 without" "nor a ramp" $taught --set pretrain.guidance_ramp=0.3 --out bad
+fails "pretrain.block: found 5, expected 32 without" "blocks that are learnt once" $base --set pretrain.block=5 --out bad
+fails "pretrain.guide: found 'x' beside base.init" "a guide where nothing is trained" $base --set pretrain.guide=x --set base.init=./moved.h5 --out bad
+
+# The transformer of scenes has positions that are not trained; a start brings them along.
+scenes="$BUILD/bin/text_image $ORW_ROOT/experiments/text_image/quick.conf --stage base --set base.init=none --set pretrain.start=scenes
+    --set pretrain.teacher=scenes --set pretrain.rate=0 --set pretrain.updates=1 --set pretrain.batch=4 --set parallel.shards=1"
+run $scenes --out scenes
+is "$status $("$orw" export scenes/text_image/base/run.h5 metrics | tail -n 1 | cut -f 3)" "0 0" "a copy of the model of scenes has no loss either"
+fails "pretrain.mirror: .*left and right untrue" "captions are not mirrored" $scenes --set pretrain.passes=2 --set pretrain.mirror=true --out bad
 is "$(find bad -name '*.h5*')" "" "nothing was written with bad teachers"
 
 done_testing

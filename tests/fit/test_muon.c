@@ -78,17 +78,18 @@ static float *stepped(const orw_network *network, bool muon, const float *start,
     const size_t P = orw_network_size(network);
     float *values = memcpy(floats(P), start, P * sizeof *start), *gradient = floats(P);
     orw_optimiser *optimiser = NULL;
-    if (orw_optimiser_create(P, &optimiser) != ORW_OK) abort();
+    float *room = NULL;
+    if (orw_optimiser_create(P, &optimiser) != ORW_OK || orw_muon_room(network, &room) != ORW_OK) abort();
     optimiser->weight_decay = 0.5;
     for (int step = 0; step < 2; step++) {
         optimiser->rate = 0.01 * step;
         memcpy(gradient, g[step], P * sizeof *gradient);
-        if ((muon ? orw_muon_step(optimiser, network, values, gradient)
+        if ((muon ? orw_muon_step(optimiser, network, values, gradient, room)
                   : orw_optimiser_step(optimiser, values, gradient)) != ORW_OK)
             abort();
     }
     orw_optimiser_destroy(&optimiser);
-    free(gradient);
+    free(room), free(gradient);
     return values;
 }
 
