@@ -334,6 +334,9 @@ sub table_of_checks {
 sub section_sweep {
     my ($sweep) = @_;
     my @html = element('h2', "$sweep->{title} - $sweep->{dataset}");
+    push @html, element('p', 'So that nothing has to be downloaded, samples of the public model ddpm-cifar10 stand in for the photographs of CIFAR-10: '
+        . '"real" and "training" images below mean those. A verdict marked "as published" is of the data set named beside it.')
+        if $sweep->{dataset} =~ /^cifar10-drawn/;
     push @html, map { element('p', $_) } @{ $sweep->{page} || [] };
     my @own = @{ $sweep->{own} };
     push @html, @own ? table_of_checks(@own) : (), claim_lines($sweep);

@@ -47,6 +47,7 @@ seeds_of_runs() {
 # What alpha does depends on these. PAPER: not empty where its points are drawn.
 weights_in_words() { # weights_in_words PAPER
     local weights="raw weights"
+    [[ $(run_provenance configuration) != *'normalise = prompt'* ]] || weights="weights of mean 1 in each class"
     [[ $(run_provenance configuration) != *'normalise = mean'* ]] || weights="weights of mean 1"
     printf 'tau = %s, %s%s' "$(run_provenance run.tau)" "$weights" "${1:+; the paper, by its code: tau = 0.5, raw weights, so its alpha is not ours}"
 }

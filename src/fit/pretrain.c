@@ -176,6 +176,10 @@ static orw_status check_shape(const sample_shape *shape, const char *key, const 
     if (h != shape->height || w != shape->width || c != shape->channels)
         return orw_error(ORW_ERR_INPUT, "%s: %s models %dx%dx%d (height, width, channels), expected %dx%dx%d", key,
                          path, h, w, c, shape->height, shape->width, shape->channels);
+    if (conditions == 1 && shape->condition_width == 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: %s takes %d classes, but the images have no labels; expected a class for each", key, path,
+                         conditions_known(network));
     if (conditions && conditions != shape->condition_width)
         return orw_error(ORW_ERR_INPUT, "%s: %s takes a condition of %d integers, expected 0 or %d", key, path,
                          conditions, shape->condition_width);

@@ -127,7 +127,7 @@ static void warn_of_constants(orw_finetune_state *state) {
         if (least != most || count < 2 || state->told_constant[p]) continue;
         state->told_constant[p] = true;
         orw_warn("round %d: %s is %g for all %d samples: nothing can be learnt from a reward while it is constant",
-                 batch->round, rewards->part[p].column, (double)most, count);
+                 batch->round, *rewards->part[p].column ? rewards->part[p].column : "the reward", (double)most, count);
     }
 }
 

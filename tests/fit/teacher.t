@@ -81,6 +81,9 @@ fails "pretrain.passes: found 2, expected 1 without" "passes without a teacher" 
 fails "pretrain.mirror: found true, expected false with pretrain.passes = 1" "no second pass to mirror" $base --set pretrain.mirror=true --out bad
 fails "pretrain.teacher: .*digits.h5 models 28x28x1 .*expected 8x8x3" "a teacher of other images" $base --set pretrain.teacher=digits --out bad
 fails "pretrain.teacher: .*classifier.*expected a flow model" "one that is no flow" $base --set pretrain.teacher=mnist-classifier_a --out bad
+"$orw" sample ./moved.h5 unlabelled/ --count 32 > /dev/null 2>&1
+fails "pretrain.teacher: .*photos.h5 takes 10 classes, but the images have no labels" "one with classes, and images without" \
+    $base --set data.set=folder:unlabelled --set data.size=32 --set pretrain.teacher=photos --out bad
 fails "pretrain.teacher: nobody.h5: not found" "one that is not there" $base --set pretrain.teacher=nobody --out bad
 fails "pretrain.teacher: it knows 0 classes, the model to train 60 classes" "one without the student's classes" $taught --set model.classes=60 --out bad
 fails "pretrain.teacher: found './teacher.h5' beside base.init" "a teacher where nothing is trained" $taught --set base.init=./moved.h5 --out bad
