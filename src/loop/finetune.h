@@ -98,6 +98,18 @@ typedef struct orw_baseline {
     } state;                       /* nothing but floats, as a checkpoint holds it */
 } orw_baseline;
 
+/* What one shard learns from in one update. Borrowed. */
+typedef struct orw_lesson {
+    int count, first;                    /* first + i keys t and x0 of sample i */
+    const int *sample;                   /* [count], their numbers in the round's batch; NULL: first, first + 1, .. */
+    const float *x1;                     /* [count, D] */
+    const int *conditions;               /* [count, condition_width], or NULL */
+    const orw_rollout *rollout;          /* NULL: none is kept */
+    const float *weight, *common_weight; /* [count] */
+    const float *factor;                 /* [count], of the errors that no weight multiplies; NULL: all 1 */
+    const uint8_t *left_out;             /* [count]; NULL: none is */
+} orw_lesson;
+
 typedef struct orw_finetune_state {
     const orw_finetune_setup *setup;
     const orw_comm *comm;

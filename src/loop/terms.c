@@ -230,7 +230,7 @@ bool orw_terms_leave_out(orw_terms *terms, const uint8_t *blamed) {
     float *weight = orw_tape_scratch(terms->tape, bytes), *present = orw_tape_scratch(terms->tape, bytes);
     if (!weight || !present) return false;
     for (int i = 0; i < terms->count; i++) {
-        present[i] = blamed[i] ? 0 : 1;
+        present[i] = blamed[i] ? 0 : terms->present ? terms->present[i] : 1;
         weight[i] = blamed[i] ? 0 : terms->weight[i];
         if (blamed[i]) clear_point(terms, i);
     }

@@ -12,6 +12,19 @@ typedef struct round_context {
     int64_t update;
 } round_context;
 
+/* The shard's own samples. */
+static orw_lesson whole_shard(const orw_batch *batch, int first, int count) {
+    const int local = first - batch->start;
+    return (orw_lesson){.count = count,
+                        .first = first,
+                        .x1 = batch->x1 + (size_t)local * batch->D,
+                        .conditions = orw_batch_conditions(batch, local),
+                        .rollout = orw_batch_rollout(batch, local),
+                        .weight = batch->weight + first,
+                        .common_weight = batch->common_weight + first,
+                        .left_out = batch->left_out_count ? batch->left_out + first : NULL};
+}
+
 /* ---------------------------------------------------------------- losses ---------------------------------------- */
 
 /* Is sample i of the shard left out, or one that makes the loss what it is? */
@@ -24,17 +37,18 @@ static bool spoils(orw_terms *terms, int i) {
     return !isfinite(terms->weight[i] * e / (float)terms->D);
 }
 
-static orw_status refuse_loss(orw_terms *terms, const orw_batch *batch, int64_t update, uint64_t seed, int first,
-                              double loss) {
+static orw_status refuse_loss(const round_context *now, const orw_lesson *lesson, orw_terms *terms, double loss) {
+    const int first = lesson->first;
     char which[64];
     int i = 0;
     while (i < terms->count && !spoils(terms, i)) i++;
     if (i < terms->count)
-        snprintf(which, sizeof which, "sample %d", first + i);
+        snprintf(which, sizeof which, "sample %d", lesson->sample ? lesson->sample[i] : first + i);
     else /* what the method adds, not the sample's own error */
         snprintf(which, sizeof which, "one of samples %d to %d", first, first + terms->count - 1);
     return orw_error(ORW_ERR_NUMERIC, "round %d, update %lld, %s, seed %llu: the loss is %g; expected a finite number",
-                     batch->round, (long long)update, which, (unsigned long long)seed, loss);
+                     now->state->batch->round, (long long)now->update, which,
+                     (unsigned long long)now->state->setup->seed, loss);
 }
 
 static int blame_samples(orw_terms *terms, uint8_t *blamed) {
@@ -44,29 +58,26 @@ static int blame_samples(orw_terms *terms, uint8_t *blamed) {
 }
 
 /* The method's loss on one shard at fresh t and x0; `out` marks samples that are left out, NULL: none. */
-static orw_tensor *loss_of(const round_context *now, orw_terms *terms, int first, const uint8_t *out) {
+static orw_tensor *loss_of(const round_context *now, const orw_lesson *lesson, orw_terms *terms, const uint8_t *out) {
     const orw_finetune_setup *setup = now->state->setup;
-    const orw_batch *batch = now->state->batch;
-    size_t local = (size_t)(first - batch->start);
-    if (!orw_terms_draw(terms, setup->seed, now->update, first, batch->x1 + local * batch->D,
-                        orw_batch_rollout(batch, (int)local)))
-        return NULL;
+    if (!orw_terms_draw(terms, setup->seed, now->update, lesson->first, lesson->x1, lesson->rollout)) return NULL;
     if (out && !orw_terms_leave_out(terms, out)) return NULL;
     return setup->method->loss(setup->method, terms);
 }
 
 /* Once more where the loss is not finite and may be skipped: without the samples that spoil it, be they all of the
  * shard. */
-static orw_tensor *loss_without(const round_context *now, const orw_terms *fresh, orw_terms *terms, int first,
-                                uint8_t *out) {
+static orw_tensor *loss_without(const round_context *now, const orw_lesson *lesson, const orw_terms *fresh,
+                                orw_terms *terms) {
+    uint8_t *out = now->state->out;
     int before = 0, after = blame_samples(terms, out);
-    for (int i = 0; i < terms->count; i++) before += now->state->batch->left_out[first + i];
+    for (int i = 0; lesson->left_out && i < terms->count; i++) before += lesson->left_out[i];
     if (after == before) return NULL;
     memset(terms->report, 0, ORW_REPORT_SLOTS * sizeof(float));
     terms->report[ORW_REPORT_LEFT_OUT] = (float)(after - before);
     orw_tape_begin(terms->tape, true);
     *terms = *fresh;
-    return loss_of(now, terms, first, out);
+    return loss_of(now, lesson, terms, out);
 }
 
 static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, int first, int count, float *report) {
@@ -74,6 +85,7 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
     orw_finetune_state *state = now->state;
     const orw_finetune_setup *setup = state->setup;
     const orw_batch *batch = state->batch;
+    const orw_lesson lesson = whole_shard(batch, first, count);
     const orw_terms fresh = {.tape = tape,
                              .side = state->side,
                              .network = setup->network,
@@ -86,24 +98,24 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
                              .point = setup->method->point,
                              .groups = batch->groups,
                              .group = setup->method->group,
-                             .count = count,
+                             .count = lesson.count,
                              .D = batch->D,
-                             .conditions = orw_batch_conditions(batch, first - batch->start),
+                             .conditions = lesson.conditions,
                              .guidance = state->sampler.solver.guidance,
-                             .weight = batch->weight + first,
-                             .common_weight = batch->common_weight + first,
+                             .weight = lesson.weight,
+                             .present = lesson.factor,
+                             .common_weight = lesson.common_weight,
                              .baseline = setup->method->limit == ORW_LIMIT_LOCAL ? &state->baseline : NULL,
-                             .first = first,
+                             .first = lesson.first,
                              .report = report};
     orw_terms terms = fresh;
-    memcpy(state->out, batch->left_out + first, (size_t)count);
-    orw_tensor *loss = loss_of(now, &terms, first, batch->left_out_count ? state->out : NULL);
+    orw_tensor *loss = loss_of(now, &lesson, &terms, lesson.left_out);
     if (!loss || isfinite(loss->data[0])) return loss; /* cppcheck-suppress returnDanglingLifetime ; on the tape */
     double found = (double)loss->data[0];
-    loss = orw_skips(setup->place->config) ? loss_without(now, &fresh, &terms, first, state->out) : NULL;
+    loss = orw_skips(setup->place->config) ? loss_without(now, &lesson, &fresh, &terms) : NULL;
     if (loss && isfinite(loss->data[0])) return loss;
     if (orw_tape_status(tape) != ORW_OK) return NULL;
-    refuse_loss(&terms, batch, now->update, setup->seed, first, found);
+    refuse_loss(now, &lesson, &terms, found);
     return orw_tape_fail(tape, ORW_ERR_NUMERIC, "%s", orw_error_text());
 }
 
