@@ -34,6 +34,12 @@ void orw_optimiser_destroy(orw_optimiser **optimiser);
 void orw_optimiser_configure(orw_optimiser *optimiser, const orw_config *config, const char *section, int64_t updates);
 /* values -= ..., gradient is scaled in place when clipped. ORW_ERR_NUMERIC when the gradient's norm is not finite. */
 orw_status orw_optimiser_step(orw_optimiser *optimiser, float *values, float *gradient);
+/* What a step of Muon needs for the largest matrix; free() it. */
+orw_status orw_muon_room(const orw_network *network, float **room);
+/* As orw_optimiser_step, with its rate, schedule, clipping and checkpoint. Biases, norms, tables of embeddings and
+ * matrices with a side below 16 (those that read and write pixels) are left to AdamW. */
+orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
+                         float *room);
 /* Moments and step become part of the checkpoint; borrowed. */
 orw_status orw_optimiser_save_in(orw_optimiser *optimiser, orw_checkpoint *checkpoint);
 /* average += (1 - decay) (values - average): a number that does not change is its own average, to the last bit */

@@ -80,7 +80,8 @@ const float *orw_terms_log_probability(const orw_terms *terms);
 orw_tape *orw_terms_tape(const orw_terms *terms);
 const float *orw_terms_weight(const orw_terms *terms); /* [count], this shard's part of the batch's weights */
 const float *orw_terms_baseline(orw_terms *terms);     /* [count], b of the control variate; 0 if left out */
-/* [count], 0 for samples that are left out, else 1: the weights of errors that no reward multiplies. NULL: all ones. */
+/* [count], 0 for samples that are left out, else 1, or what a sample of a minibatch counts: the weights of errors that
+ * no reward multiplies. NULL: all ones. */
 const float *orw_terms_present(const orw_terms *terms);
 orw_tensor *orw_terms_v(orw_terms *terms);
 orw_tensor *orw_terms_u(orw_terms *terms);
@@ -180,6 +181,8 @@ orw_status orw_method_settle(const char *name, orw_config *config);
 /* Has a batch cut like this, in so many groups of equal prompt, what the method needs? ORW_ERR_INPUT says what to set.
  */
 orw_status orw_method_fits(const orw_method *method, const orw_plan *plan, int groups);
+/* Is its loss the sum of w |v - u|^2 and alpha |v - v_ref|^2, with or without the control variate? */
+bool orw_method_is_weighted_flow(const orw_method *method);
 void orw_method_clear(orw_method *method);
 const char *orw_method_name(int i); /* NULL after the last */
 const char *orw_method_help(int i); /* one line about it; likewise */

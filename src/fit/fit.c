@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "initial_model.h"
-#include "muon.h"
 #include "orw/fit.h"
 
 /* The values are written for record(). */

@@ -9,11 +9,4 @@
  * a 400th of their 4-norm. Zero stays zero. room: 4 n^2 floats, n the smaller side. */
 void orw_orthogonalise(int rows, int columns, const float *x, float *out, float *room);
 
-/* What a step needs for the largest matrix; free() it. */
-orw_status orw_muon_room(const orw_network *network, float **room);
-/* As orw_optimiser_step, with its rate, schedule, clipping and checkpoint. Biases, norms, tables of embeddings and
- * matrices with a side below 16 (those that read and write pixels) are left to AdamW. */
-orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
-                         float *room);
-
 #endif

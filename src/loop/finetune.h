@@ -41,6 +41,7 @@ void orw_take_common(const orw_method *method, orw_batch *batch);
 orw_status orw_estimate_log_ratio(const orw_comm *comm, const orw_field *old, float *reference, double guidance,
                                   orw_tape *tape, uint64_t seed, int points, double until, orw_batch *batch,
                                   int64_t *evaluations);
+bool orw_all_finite(const float *x, size_t count);
 bool orw_skips(const orw_config *config);                                       /* finetune.on_nan = skip */
 orw_status orw_summarise_rewards(const orw_batch *batch, orw_summary *summary); /* of samples that are not left out */
 /* The columns of parts (parts.c). In training those of a sum; an evaluation has those of evaluate.rewards, too.
@@ -110,6 +111,8 @@ typedef struct orw_lesson {
     const uint8_t *left_out;             /* [count]; NULL: none is */
 } orw_lesson;
 
+typedef struct orw_minibatch orw_minibatch;
+
 typedef struct orw_finetune_state {
     const orw_finetune_setup *setup;
     const orw_comm *comm;
@@ -120,7 +123,10 @@ typedef struct orw_finetune_state {
     orw_baseline baseline;
     orw_engine *engine;
     orw_optimiser *optimiser;
+    float *muon; /* room for its step; NULL: AdamW moves everything */
     orw_batch *batch;
+    orw_minibatch *minibatch; /* NULL: an update takes the whole batch */
+    orw_batch *pairs;         /* of samples and prompts (relabel.c), or NULL */
     orw_tape *side;
     float *gradient; /* [P + ORW_REPORT_SLOTS] */
     int rounds, updates_per_round;
@@ -150,6 +156,9 @@ orw_status orw_finetune_score(orw_finetune_state *state);  /* r(x1) */
 orw_status orw_finetune_weigh(orw_finetune_state *state);  /* w = F(r) over the global batch */
 orw_status orw_finetune_update(orw_finetune_state *state); /* one gradient step at fresh t and x0 */
 void orw_finetune_refresh(orw_finetune_state *state);      /* v_old <- v, or its average, when so many updates passed */
+/* finetune.relabel: state->pairs, where it is asked for; and orw_score_samples for them and the batch. Collective. */
+orw_status orw_relabel_open(orw_finetune_state *state);
+orw_status orw_relabel_score(orw_finetune_state *state);
 /* One row of metrics and timing; samples and policy, each when due. Collective. */
 orw_status orw_finetune_record(orw_finetune_state *state);
 /* One row of the evaluation table; the last one keeps its samples as final.h5. Collective. */

@@ -7,7 +7,7 @@
 
 #include "finetune.h"
 
-static bool all_finite(const float *x, size_t count) {
+bool orw_all_finite(const float *x, size_t count) {
     float zero = 0;
     for (size_t i = 0; i < count; i++) zero += 0 * x[i]; /* NaN as soon as one is NaN or infinite */
     return zero == 0;
@@ -19,7 +19,7 @@ bool orw_skips(const orw_config *config) {
 
 static void mark_samples(const orw_batch *batch, float *part) {
     for (int i = 0; i < batch->local; i++)
-        if (!all_finite(batch->x1 + (size_t)i * batch->D, batch->D))
+        if (!orw_all_finite(batch->x1 + (size_t)i * batch->D, batch->D))
             for (int p = 0; p < batch->parts; p++) part[i * batch->parts + p] = NAN;
 }
 
@@ -133,7 +133,8 @@ static void warn_of_constants(orw_finetune_state *state) {
 
 orw_status orw_finetune_score(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
-    const orw_status status = orw_score_samples(setup, state->side, setup->seed, state->batch);
+    const orw_status status =
+        state->pairs ? orw_relabel_score(state) : orw_score_samples(setup, state->side, setup->seed, state->batch);
     if (status != ORW_OK) { /* the policy is as the round found it */
         state->evaluations = state->evaluations_before;
         return orw_finetune_put_down(state, status);

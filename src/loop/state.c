@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "baseline.h"
+#include "minibatch.h"
 #include "tables.h"
 
 static const orw_column metrics_columns[] = {METRICS(ORW_COLUMN)};
@@ -87,6 +88,8 @@ static orw_status allocate(orw_finetune_state *state) {
     state->gradient = aligned_alloc(64, (P + ORW_REPORT_SLOTS) * sizeof(float));
     if (!state->gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a gradient of %zu parameters", P);
     ORW_CALL(orw_tape_create(&state->side));
+    if (strcmp(orw_config_text(setup->place->config, "finetune.optimiser"), "muon") == 0)
+        ORW_CALL(orw_muon_room(setup->network, &state->muon));
     return orw_optimiser_create(P, &state->optimiser);
 }
 
@@ -113,6 +116,8 @@ static orw_status open_all(orw_finetune_state *state) {
     if (setup->method->point != ORW_POINT_PATH)
         ORW_CALL(orw_batch_keep_rollouts(state->batch, state->sampler.solver.steps));
     if (setup->method->ratio_points) ORW_CALL(orw_batch_keep_log_ratio(state->batch));
+    ORW_CALL(orw_minibatch_create(state, &state->minibatch));
+    ORW_CALL(orw_relabel_open(state));
     orw_baseline_open(setup, state->batch, state->side, &state->baseline);
     state->all = malloc((size_t)plan.batch * state->batch->D * sizeof *state->all);
     state->out = malloc((size_t)plan.per_shard);
@@ -142,10 +147,13 @@ void orw_finetune_close(orw_finetune_state *state) {
     orw_work_close(&state->work);
     orw_engine_destroy(&state->engine);
     orw_batch_destroy(&state->batch);
+    orw_batch_destroy(&state->pairs);
+    orw_minibatch_destroy(&state->minibatch);
     orw_optimiser_destroy(&state->optimiser);
     orw_tape_destroy(&state->side);
     free(state->evaluation_columns);
     free(state->metrics_columns);
+    free(state->muon);
     free(state->out);
     free(state->all);
     free(state->gradient);

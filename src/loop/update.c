@@ -4,7 +4,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "finetune.h"
+#include "minibatch.h"
 #include "terms.h"
 
 typedef struct round_context {
@@ -85,7 +85,8 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
     orw_finetune_state *state = now->state;
     const orw_finetune_setup *setup = state->setup;
     const orw_batch *batch = state->batch;
-    const orw_lesson lesson = whole_shard(batch, first, count);
+    const orw_lesson lesson = state->minibatch ? orw_minibatch_lesson(state->minibatch, state, first / count)
+                                               : whole_shard(batch, first, count);
     const orw_terms fresh = {.tape = tape,
                              .side = state->side,
                              .network = setup->network,
@@ -121,23 +122,31 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
 
 /* ---------------------------------------------------------------- the step -------------------------------------- */
 
+static orw_status step(orw_finetune_state *state) {
+    if (!state->muon) return orw_optimiser_step(state->optimiser, state->field.values, state->gradient);
+    return orw_muon_step(state->optimiser, state->setup->network, state->field.values, state->gradient, state->muon);
+}
+
 /* One gradient step with fresh t and x0, summed over shards in the fixed order. */
 orw_status orw_finetune_update(orw_finetune_state *state) {
     size_t P = orw_network_size(state->setup->network);
     round_context context = {state, state->optimiser->step};
     double reduced = orw_engine_reduce_seconds(state->engine);
+    const int present = orw_batch_present(state->batch);
+    const int learnt = state->minibatch ? orw_minibatch_size(state->minibatch) : present;
+    if (state->minibatch) orw_minibatch_choose(state->minibatch, state);
     ORW_CALL(orw_engine_gradient(state->engine, shard_loss, &context, state->gradient));
     const double left_out = round((double)state->gradient[P + ORW_REPORT_LEFT_OUT] * state->batch->plan.batch);
-    if (left_out > 0 && left_out >= orw_batch_present(state->batch))
+    if (left_out > 0 && left_out >= learnt)
         return orw_error(ORW_ERR_NUMERIC, "round %d, update %lld, seed %llu: no sample has a finite loss; expected one",
                          state->batch->round, (long long)state->optimiser->step,
                          (unsigned long long)state->setup->seed);
-    ORW_CALL(orw_optimiser_step(state->optimiser, state->field.values, state->gradient));
+    ORW_CALL(step(state));
     orw_baseline_learn(&state->baseline, state->gradient + P + ORW_REPORT_BASELINE);
     state->left_out += left_out;
     orw_moving_average(P, state->behaviour.decay, state->field.values, state->behaviour.average);
     /* The engine divides by the whole batch, a mean by those that count. */
-    const double counted = orw_batch_present(state->batch) - left_out, scale = state->batch->plan.batch / counted;
+    const double counted = present - left_out * present / learnt, scale = state->batch->plan.batch / counted;
     state->flow += scale * state->gradient[P + ORW_REPORT_FLOW];
     state->w2 += scale * state->gradient[P + ORW_REPORT_W2];
     state->loss_evaluations += state->gradient[P + ORW_REPORT_EVALUATIONS];

@@ -17,6 +17,9 @@ orw_status orw_finetune_weigh(orw_finetune_state *state) {
     if (state->batch->log_ratio) ORW_CALL(estimate_drift(state));
     ORW_CALL(orw_weigh_samples(state->setup->method, state->batch));
     orw_take_common(state->setup->method, state->batch);
+    if (state->pairs) ORW_CALL(orw_weigh_samples(state->setup->method, state->pairs));
+    if (state->minibatch) /* any rank may learn any sample */
+        ORW_CALL(orw_gather(state->comm, &state->batch->plan, (int)state->batch->D, state->batch->x1, state->all));
     orw_baseline_begin(&state->baseline);
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;

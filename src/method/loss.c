@@ -51,6 +51,10 @@ orw_tensor *orw_loss_weighted_flow(const orw_method *self, orw_terms *terms) {
     return orw_plus_distance(self, terms, orw_weighted_flow(self, terms));
 }
 
+bool orw_method_is_weighted_flow(const orw_method *method) {
+    return method->loss == orw_loss_weighted_flow && !method->compares;
+}
+
 /* ---- preferences: of samples that are compared with each other, at the same t and x0 ---- */
 
 /* A of the samples whose comparison `leader` begins, 0 elsewhere. */

@@ -160,18 +160,27 @@ static orw_status wanted_text(const clip *c, const orw_scored *samples, int i, c
     return ORW_OK;
 }
 
+/* Under finetune.relabel a call has one image, once for each text. */
+static bool are_copies(const clip *c, const orw_scored *samples) {
+    const size_t size = (size_t)c->host.height * (size_t)c->host.width * (size_t)c->host.channels;
+    return samples->count > 1 &&
+           memcmp(samples->x, samples->x + size, (size_t)(samples->count - 1) * size * sizeof *samples->x) == 0;
+}
+
 static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward) {
     clip *c = self->state;
     const int D = orw_encoder_width(c->encoder);
-    float *images = malloc(((size_t)samples->count * (size_t)D + 1) * sizeof *images);
+    const int distinct = are_copies(c, samples) ? 1 : samples->count;
+    float *images = malloc(((size_t)distinct * (size_t)D + 1) * sizeof *images);
     if (!images) return orw_error(ORW_ERR_SYSTEM, "clip: no memory for %d images", samples->count);
-    orw_status status = orw_encoder_images(c->encoder, tape, samples->count, c->host.height, c->host.width,
-                                           c->host.channels, samples->x, images);
-    if (status == ORW_OK) orw_encoder_unit(samples->count, D, images);
+    orw_status status = orw_encoder_images(c->encoder, tape, distinct, c->host.height, c->host.width, c->host.channels,
+                                           samples->x, images);
+    if (status == ORW_OK) orw_encoder_unit(distinct, D, images);
     for (int i = 0; i < samples->count && status == ORW_OK; i++) {
         char *text = NULL;
         status = wanted_text(c, samples, i, &text);
-        if (status == ORW_OK) status = score_image(c, tape, images + (size_t)i * (size_t)D, text, reward + i);
+        if (status == ORW_OK)
+            status = score_image(c, tape, images + (size_t)(i % distinct) * (size_t)D, text, reward + i);
         free(text);
     }
     free(images);

@@ -1,0 +1,146 @@
+/* minibatch.c - importance sampling of the round's loss. Where few samples have most of the weight, the others cost a
+ * backward pass each and teach next to nothing; chosen by weight, a few give the same gradient in expectation. */
+#include "minibatch.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+struct orw_minibatch {
+    int count, per_shard;
+    int *chosen;   /* [count], entries of the pool */
+    float *factor; /* [count] */
+    /* One shard's lesson. */
+    int *sample, *conditions;
+    float *x1, *weight, *common_weight;
+};
+
+/* The sum of what the three squared errors of an entry are multiplied by: (w - b), b and alpha. */
+static double importance(const orw_batch *pool, double alpha, int i) {
+    if (pool->left_out[i]) return 0;
+    const double b = pool->common_weight[i];
+    return fabs(pool->weight[i] - b) + fabs(b) + alpha;
+}
+
+/* Systematic sampling (Madow 1949), prompt after prompt: an entry or a prompt that is due n times comes floor(n) or
+ * ceil(n) times. */
+void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, int count, int *chosen, float *factor) {
+    const int size = pool->plan.batch;
+    double total = 0, passed = 0;
+    int k = 0, last = 0;
+    for (int i = 0; i < size; i++) total += importance(pool, alpha, i);
+    const double step = total / count;
+    for (int group = 0; group < pool->groups; group++)
+        for (int i = group; i < size; i += pool->groups) {
+            const double own = importance(pool, alpha, i);
+            if (own == 0) continue;
+            passed += own;
+            last = i;
+            while (k < count && (k + offset) * step < passed) chosen[k++] = i;
+        }
+    while (k < count) chosen[k++] = last; /* the two sums are rounded differently */
+    for (k = 0; k < count; k++) factor[k] = total > 0 ? (float)(step / importance(pool, alpha, chosen[k])) : 0;
+}
+
+static orw_status check(const orw_finetune_state *state, int count) {
+    const orw_method *method = state->setup->method;
+    const orw_plan *plan = &state->batch->plan;
+    if (!orw_method_is_weighted_flow(method))
+        return orw_error(ORW_ERR_INPUT,
+                         "finetune.minibatch: found %d with the method %s; expected 0, or a method whose loss is "
+                         "w |v - u|^2, such as orw",
+                         count, method->name);
+    if (method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "finetune.minibatch: found %d with weight.control_limit = local, which learns from all "
+                         "samples; expected 0, or another limit",
+                         count);
+    if (count % plan->shards == 0 && count <= plan->batch) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "finetune.minibatch: found %d, expected a multiple of parallel.shards = %d, up to finetune.batch "
+                     "= %d",
+                     count, plan->shards, plan->batch);
+}
+
+orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch **minibatch) {
+    const orw_batch *batch = state->batch;
+    const int count = orw_config_int(state->setup->place->config, "finetune.minibatch");
+    *minibatch = NULL;
+    if (count == 0) return ORW_OK;
+    ORW_CALL(check(state, count));
+    const size_t part = (size_t)(count / batch->plan.shards);
+    orw_minibatch *made = *minibatch = malloc(sizeof *made);
+    if (made)
+        *made = (orw_minibatch){.count = count,
+                                .per_shard = (int)part,
+                                .chosen = calloc((size_t)count, sizeof(int)),
+                                .factor = calloc((size_t)count, sizeof(float)),
+                                .sample = calloc(part, sizeof(int)),
+                                .conditions = calloc(part * (size_t)batch->condition_width + 1, sizeof(int)),
+                                .x1 = calloc(part * batch->D, sizeof(float)),
+                                .weight = calloc(part, sizeof(float)),
+                                .common_weight = calloc(part, sizeof(float))};
+    if (made && made->chosen && made->factor && made->sample && made->conditions && made->x1 && made->weight &&
+        made->common_weight)
+        return ORW_OK;
+    orw_minibatch_destroy(minibatch);
+    return orw_error(ORW_ERR_SYSTEM, "no memory for a minibatch of %d samples", count);
+}
+
+void orw_minibatch_destroy(orw_minibatch **minibatch) {
+    orw_minibatch *self = *minibatch;
+    if (!self) return;
+    free(self->chosen);
+    free(self->factor);
+    free(self->sample);
+    free(self->conditions);
+    free(self->x1);
+    free(self->weight);
+    free(self->common_weight);
+    free(self);
+    *minibatch = NULL;
+}
+
+int orw_minibatch_size(const orw_minibatch *minibatch) {
+    return minibatch->count;
+}
+
+static const orw_batch *pool_of(const orw_finetune_state *state) {
+    return state->pairs ? state->pairs : state->batch;
+}
+
+void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state) {
+    const orw_batch *pool = pool_of(state);
+    orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)state->optimiser->step, 0);
+    orw_choose_by_weight(pool, state->setup->method->alpha, orw_stream_uniform(&stream), minibatch->count,
+                         minibatch->chosen, minibatch->factor);
+    /* The engine divides by the batch, and the loss is a mean over the pool. */
+    const float share = (float)state->batch->plan.batch / (float)pool->plan.batch;
+    for (int k = 0; k < minibatch->count; k++) minibatch->factor[k] *= share;
+}
+
+orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_state *state, int shard) {
+    const orw_batch *pool = pool_of(state), *batch = state->batch;
+    const orw_conditions *conditions = &state->setup->conditions;
+    const int first = shard * minibatch->per_shard, entries_per_sample = pool->plan.batch / batch->plan.batch;
+    const size_t D = batch->D, width = (size_t)batch->condition_width;
+    for (int k = 0; k < minibatch->per_shard; k++) {
+        const int entry = minibatch->chosen[first + k], sample = entry / entries_per_sample;
+        minibatch->sample[k] = sample;
+        minibatch->weight[k] = minibatch->factor[first + k] * pool->weight[entry];
+        minibatch->common_weight[k] = pool->common_weight[entry];
+        memcpy(minibatch->x1 + (size_t)k * D, state->all + (size_t)sample * D, D * sizeof(float));
+        if (batch->conditions)
+            memcpy(minibatch->conditions + (size_t)k * width,
+                   conditions->values + (size_t)((pool->turn + entry) % conditions->count) * width,
+                   width * sizeof(int));
+    }
+    return (orw_lesson){.count = minibatch->per_shard,
+                        .first = first,
+                        .sample = minibatch->sample,
+                        .x1 = minibatch->x1,
+                        .conditions = batch->conditions ? minibatch->conditions : NULL,
+                        .weight = minibatch->weight,
+                        .common_weight = minibatch->common_weight,
+                        .factor = minibatch->factor + first};
+}

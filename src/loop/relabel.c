@@ -1,0 +1,89 @@
+/* relabel.c - finetune.relabel: every sample is scored under every prompt, and may teach any of them. The pairs are a
+ * batch of their own, without images: entry i G + g is sample i under prompt g of G. */
+#include <limits.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "finetune.h"
+#include "orw/local.h"
+
+static orw_status check(const orw_finetune_state *state) {
+    const orw_finetune_setup *setup = state->setup;
+    const char *const key = "finetune.relabel: found true";
+    if (setup->conditions.count < 2)
+        return orw_error(ORW_ERR_INPUT, "%s, expected false, or a model with two or more prompts or classes", key);
+    if (!state->minibatch) return orw_error(ORW_ERR_INPUT, "%s, expected finetune.minibatch above 0 with it", key);
+    if (setup->method->control_variate > 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "%s, expected weight.control_variate = 0 with it: v_old under one prompt is not the flow of "
+                         "the samples of all",
+                         key);
+    if (setup->method->ratio_points)
+        return orw_error(ORW_ERR_INPUT, "%s, expected false with %s, which knows a sample under its own prompt alone",
+                         key, setup->method->name);
+    if (setup->conditions.count <= INT_MAX / ORW_MOST_REWARDS / state->batch->plan.batch) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s with %d samples and %d prompts, expected fewer pairs of them", key,
+                     state->batch->plan.batch, setup->conditions.count);
+}
+
+orw_status orw_relabel_open(orw_finetune_state *state) {
+    if (!orw_config_bool(state->setup->place->config, "finetune.relabel")) return ORW_OK;
+    ORW_CALL(check(state));
+    const int prompts = state->setup->conditions.count;
+    orw_plan plan = state->batch->plan;
+    plan.batch *= prompts;
+    plan.per_shard *= prompts;
+    ORW_CALL(orw_batch_create(&plan, 1, &state->pairs));
+    state->pairs->groups = prompts;
+    return orw_batch_set_parts(state->pairs, state->batch->parts);
+}
+
+/* local[batch->local, prompts, parts]. A reward gets one sample at a time, once for each prompt. */
+static orw_status score_local(const orw_finetune_state *state, float *local) {
+    const orw_batch *batch = state->batch;
+    const orw_conditions *prompts = &state->setup->conditions;
+    const size_t D = batch->D, count = (size_t)prompts->count, row = count * (size_t)batch->parts;
+    ORW_LOCAL(orw_free) float *copies = malloc(count * D * sizeof *copies);
+    if (!copies) return orw_error(ORW_ERR_SYSTEM, "no memory to score a sample under %zu prompts", count);
+    for (int i = 0; i < batch->local; i++) {
+        const float *x = batch->x1 + (size_t)i * D;
+        float *each = local + (size_t)i * row;
+        for (size_t g = 0; g < count; g++) memcpy(copies + g * D, x, D * sizeof *x);
+        const orw_scored samples = {prompts->count, (int64_t)(batch->start + i) * prompts->count, copies,
+                                    prompts->values};
+        ORW_CALL(orw_score_images(state->setup, state->side, batch->parts, samples, each));
+        if (!orw_all_finite(x, D)) each[0] = NAN;
+    }
+    return ORW_OK;
+}
+
+/* A sample's own scores are those under the prompt that it was drawn for; it is left out whole if any is not finite. */
+static void tell_batch(const orw_rewards *rewards, orw_batch *pairs, orw_batch *batch) {
+    const int prompts = pairs->groups, parts = batch->parts;
+    for (int i = 0; i < batch->plan.batch; i++) {
+        int own = i * prompts + (batch->turn + i) % prompts;
+        for (int entry = i * prompts; entry < (i + 1) * prompts; entry++) {
+            pairs->reward[entry] = orw_rewards_sum(rewards, pairs->part + entry * parts);
+            if (!isfinite(pairs->reward[entry])) own = entry;
+        }
+        memcpy(batch->part + i * parts, pairs->part + own * parts, (size_t)parts * sizeof(float));
+        batch->reward[i] = pairs->reward[own];
+    }
+}
+
+orw_status orw_relabel_score(orw_finetune_state *state) {
+    const orw_finetune_setup *setup = state->setup;
+    orw_batch *pairs = state->pairs, *batch = state->batch;
+    ORW_LOCAL(orw_free) float *local = malloc((size_t)pairs->local * (size_t)pairs->parts * sizeof *local);
+    ORW_CALL(orw_comm_agree(state->comm, local ? score_local(state, local)
+                                               : orw_error(ORW_ERR_SYSTEM, "no memory for %d scores", pairs->local)));
+    ORW_CALL(orw_gather(state->comm, &pairs->plan, pairs->parts, local, pairs->part));
+    tell_batch(setup->rewards, pairs, batch);
+    ORW_CALL(orw_check_rewards(batch, orw_skips(setup->place->config), setup->seed, setup->rewards));
+    for (int entry = 0; entry < pairs->plan.batch; entry++)
+        pairs->left_out[entry] = batch->left_out[entry / pairs->groups];
+    pairs->left_out_count = batch->left_out_count * pairs->groups;
+    pairs->round = batch->round;
+    return ORW_OK;
+}
