@@ -8,6 +8,7 @@ use Orw::Losses qw(judged_runs);
 use Orw::Rules qw(since);
 use Orw::Tables qw(interval);
 use Orw::Verdicts qw(load ends starts base values_of gain less row check above_zero mended suspicion doubted still_images alike whole);
+use steering::photographs;
 
 our $SLIGHTLY = 0.5;     # the largest alpha trails "slightly" where it has more than this share of alpha = 0's rise
 our $SPREAD_LEFT = 0.5;  # of the base model's spread in pixels: below, samples may be all alike
@@ -22,6 +23,7 @@ sub judge {
     my ($data, $paper) = @_;
     return { rows => [], checks => [] } unless judged_runs($data);
     my $runs = load($data);
+    return steering::photographs::judge($data, $runs, $paper) if steering::photographs::is_judged_so($runs);
     my $orw = $runs->{orw} || {};
     my @alphas = sort { $a <=> $b } keys %$orw;
     my @rows = (rewards($orw, \@alphas, $paper), (map { still_images('C6', "alpha=$_", $orw->{$_}, @RULES, alike()) } @alphas),
