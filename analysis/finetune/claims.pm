@@ -5,7 +5,7 @@ package finetune::claims;
 use strict;
 use warnings;
 use Orw::Runs qw(listed_runs);
-use Orw::Tables qw(interval);
+use Orw::Tables qw(interval number read_list);
 use Orw::Verdicts qw(load ends starts gain check above_zero beyond holds values_of);
 
 our $SPREAD_LEFT = 0.5; # of the base model's variance of pixels; below it all samples may be alike
@@ -14,7 +14,23 @@ our $SPREAD_LEFT = 0.5; # of the base model's variance of pixels; below it all s
 sub judge {
     my ($data) = @_;
     return { rows => [], checks => [] } unless listed_runs($data);
-    return { rows => [], checks => [ map { checks(@$_) } settings($data) ] };
+    return { rows => [], checks => [ map { (checks(@$_), prompts($data, @$_)) } settings($data) ] };
+}
+
+# What judge-prompts.pl has found: for the prompts that were trained on, and for those that were not.
+sub prompts {
+    my ($data, $of, $setting) = @_;
+    my @checks;
+    for my $part ([ prompts => 'prompts' ], [ unseen => 'unseen prompts' ]) {
+        my @tables = grep { defined } map { read_list("$data/runs/$of->{$_}{run}/$part->[0].tsv", qw(prompt count thing right chance)) } sort keys %$of or next;
+        my ($thing, $right, $chance) = map { my $c = $_; [ map { interval(map { number($_->[$c]) // () } @{ $_->{rows} })->{mean} // 0 } @tables ] } 2 .. 4;
+        my $more = [ map { $right->[$_] - $chance->[$_] } 0 .. $#tables ];
+        my ($verdict, $reason) = above_zero($more);
+        push @checks, check("$part->[1]: share that shows the thing, $setting", $thing, '-', ''),
+            check("$part->[1]: share judged right, $setting", $right, '-', 'thing, colour and ground'),
+            check("$part->[1]: share judged right above chance, $setting", $more, holds($verdict), $reason);
+    }
+    return @checks;
 }
 
 # [runs by seed, words] of every setting and alpha.

@@ -35,6 +35,19 @@ draw_own() {
     drawn_files | comm -23 - <(printf '%s\n' "$files_before_own") >> "$data/own-files.txt" # for remove_drawn
 }
 
+# What experiments/finetune/prompts.sh has judged, and each policy's samples with a column per prompt.
+take_prompts() {
+    local name table
+    for name in $(runs_of orw); do
+        for table in prompts unseen; do
+            [ ! -f "$results/runs/$name/$table.tsv" ] || cp "$results/runs/$name/$table.tsv" "$data/runs/$name"
+        done
+        [ ! -f "$data/runs/$name/prompts.tsv" ] || draw_grid "grid-prompts-$name" "$results/runs/$name/samples/final.h5" \
+            "A column per prompt, seed $(seed_of "$name") - profile $profile" "$(grep -v '^#' "$data/runs/$name/prompts.tsv" | cut -f 1 | paste -sd ';' | sed 's/;/; /g')" "" \
+            100 "$(grep -vc '^#' "$data/runs/$name/prompts.tsv")"
+    done
+}
+
 draw_finetune() {
     local settings=() dataset reward update="gradient update"
     list_runs
@@ -60,6 +73,7 @@ draw_finetune() {
         update "$update" "" "$(base_level sliced_w2_images)" "${settings[@]}"
     [ ! -f "$results/base/run.h5" ] || draw_pretraining
     finetune_grids
+    take_prompts
     [ ! -f "$results/experiment.tsv" ] || draw_own
 }
 draw_finetune

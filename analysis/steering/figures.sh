@@ -32,6 +32,12 @@ draw_steering() {
     export_runs classifier_b class_encoder
     dataset=$(dataset_of_runs)
     text=$(run_provenance run.text)
+    if [ -z "$(base_level judge_right)" ] && [ -n "$(base_level dino_share)" ]; then
+        # shellcheck source=analysis/steering/photographs.sh
+        . "$scripts/photographs.sh"
+        draw_photographs
+        return
+    fi
     measure_alike --class "$text"
     mapfile -t settings < <(settings_of orw offline control)
     for alpha in $(alphas_of orw); do sheets+=("grid-alpha$alpha|alpha = $alpha"); done

@@ -3,14 +3,11 @@
 #include "../../src/loop/minibatch.h"
 #include "../fixture.h"
 
-static const char *const settings[] = {"parallel.shards=2",     "finetune.batch=256",
-                                       "finetune.rounds=60",    "finetune.updates_per_round=16",
-                                       "finetune.rate=4e-3",    "finetune.final_share=0.05",
-                                       "finetune.clip=0",       "behaviour.ema=0.98",
-                                       "solver.steps=6",        "evaluate.count=2000",
-                                       "evaluate.every=1000",   "samples.every=0",
-                                       "weight.tau=1",          "checkpoint.rounds=1000",
-                                       "finetune.on_nan=skip",  NULL};
+static const char *const settings[] = {
+    "parallel.shards=2",  "finetune.batch=256",        "finetune.rounds=60",   "finetune.updates_per_round=16",
+    "finetune.rate=4e-3", "finetune.final_share=0.05", "finetune.clip=0",      "behaviour.ema=0.98",
+    "solver.steps=6",     "evaluate.count=2000",       "evaluate.every=1000",  "samples.every=0",
+    "weight.tau=1",       "checkpoint.rounds=1000",    "finetune.on_nan=skip", NULL};
 
 enum { POOL = 9, GROUPS = 3, TAKEN = 4, OFFSETS = 20000 };
 
@@ -66,11 +63,14 @@ static double rise(fixture *self, const char *name, double alpha) {
 }
 
 static void test_end(fixture *self, const char *variate, double alpha) {
+    char name[64];
     fixture_set(self, variate);
     fixture_set(self, "finetune.minibatch=0");
-    const double whole = rise(self, ORW_FORMAT("whole-%s-%g", variate, alpha), alpha);
+    snprintf(name, sizeof name, "whole-%s-%g", variate, alpha);
+    const double whole = rise(self, name, alpha);
     fixture_set(self, "finetune.minibatch=32");
-    const double part = rise(self, ORW_FORMAT("part-%s-%g", variate, alpha), alpha);
+    snprintf(name, sizeof name, "part-%s-%g", variate, alpha);
+    const double part = rise(self, name, alpha);
     ok(whole > 0.2 && fabs(part - whole) < 0.1 * whole,
        "%s, alpha = %g: the reward rises by %.3f with an eighth of the samples, by %.3f with all", variate, alpha, part,
        whole);
