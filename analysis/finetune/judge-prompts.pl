@@ -34,11 +34,14 @@ for my $sample (@samples) {
 my @rows = map { [ $_, scalar @{ $of{$_} }, share(\&shows_thing, $_, $of{$_}), share(\&is_right, $_, $of{$_}), share(\&is_right, $_, \@chance) ] } @prompts;
 print "# prompt\tcount\tthing\tright\tchance\n", map { join("\t", @$_) . "\n" } @rows;
 
-# The rows that a command prints, split at tabs. It says itself why it fails.
+# The rows that a command prints, split at tabs. What else it says is of interest only if it fails.
 sub rows_of {
-    open my $pipe, '-|', $orw, @_ or fail("$orw: $!, expected the tool");
+    open my $pipe, '-|', 'sh', '-c', '"$@" 2> "$0"', "$scratch/said", $orw, @_ or fail("sh: $!, expected to run $orw");
     my @lines = grep { !/^#/ } <$pipe>;
-    close $pipe or exit 2;
+    if (!close $pipe) {
+        open my $said, '<', "$scratch/said" or fail("$orw $_[0] failed");
+        fail(((<$said>)[-1] // "$orw $_[0] failed") =~ s/^orw: error: |\n//gr);
+    }
     chomp @lines;
     return map { [ split /\t/ ] } @lines;
 }

@@ -31,6 +31,9 @@ typedef struct orw_finetune_setup {
 } orw_finetune_setup;
 /* Algorithm 1 of the paper: writes run.h5, samples/, policy.h5, checkpoints into the place. Collective. */
 orw_status orw_finetune(const orw_finetune_setup *setup);
+/* Can finetune.minibatch and finetune.relabel go with this method, cut of the batch and number of prompts?
+ * ORW_ERR_INPUT says what to set. Not collective. */
+orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts);
 /* Does the key decide how the run of this configuration ends, or how it is judged? Run files list those that do, as
  * run.decides. */
 bool orw_key_decides_run(const orw_config *config, const char *key);

@@ -156,8 +156,10 @@ orw_status orw_finetune_score(orw_finetune_state *state);  /* r(x1) */
 orw_status orw_finetune_weigh(orw_finetune_state *state);  /* w = F(r) over the global batch */
 orw_status orw_finetune_update(orw_finetune_state *state); /* one gradient step at fresh t and x0 */
 void orw_finetune_refresh(orw_finetune_state *state);      /* v_old <- v, or its average, when so many updates passed */
-/* finetune.relabel: state->pairs, where it is asked for; and orw_score_samples for them and the batch. Collective. */
+/* finetune.relabel: its part of orw_minibatch_fits; state->pairs, where it is asked for. */
+orw_status orw_relabel_fits(const orw_method *method, const orw_plan *plan, int minibatch, int prompts);
 orw_status orw_relabel_open(orw_finetune_state *state);
+/* orw_score_samples for the pairs, and from them for the batch. Collective. */
 orw_status orw_relabel_score(orw_finetune_state *state);
 /* One row of metrics and timing; samples and policy, each when due. Collective. */
 orw_status orw_finetune_record(orw_finetune_state *state);

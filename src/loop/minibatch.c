@@ -42,9 +42,7 @@ void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, in
     for (k = 0; k < count; k++) factor[k] = total > 0 ? (float)(step / importance(pool, alpha, chosen[k])) : 0;
 }
 
-static orw_status check(const orw_finetune_state *state, int count) {
-    const orw_method *method = state->setup->method;
-    const orw_plan *plan = &state->batch->plan;
+static orw_status check(const orw_method *method, const orw_plan *plan, int count) {
     if (!orw_method_is_weighted_flow(method))
         return orw_error(ORW_ERR_INPUT,
                          "finetune.minibatch: found %d with the method %s; expected 0, or a method whose loss is "
@@ -62,12 +60,17 @@ static orw_status check(const orw_finetune_state *state, int count) {
                      count, plan->shards, plan->batch);
 }
 
+orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
+    const int count = orw_config_int(config, "finetune.minibatch");
+    if (count) ORW_CALL(check(method, plan, count));
+    return orw_config_bool(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;
+}
+
 orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch **minibatch) {
     const orw_batch *batch = state->batch;
     const int count = orw_config_int(state->setup->place->config, "finetune.minibatch");
     *minibatch = NULL;
     if (count == 0) return ORW_OK;
-    ORW_CALL(check(state, count));
     const size_t part = (size_t)(count / batch->plan.shards);
     orw_minibatch *made = *minibatch = malloc(sizeof *made);
     if (made)

@@ -9,7 +9,7 @@
  * whose loss is 0 whatever v is, are never chosen; if all are so, all factors are 0. */
 void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, int count, int *chosen, float *factor);
 
-/* *minibatch is NULL where updates take the whole batch. ORW_ERR_INPUT: settings that it cannot go with. */
+/* *minibatch is NULL where updates take the whole batch. After orw_minibatch_fits. */
 orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch **minibatch);
 void orw_minibatch_destroy(orw_minibatch **minibatch);
 int orw_minibatch_size(const orw_minibatch *minibatch);

@@ -8,28 +8,26 @@
 #include "finetune.h"
 #include "orw/local.h"
 
-static orw_status check(const orw_finetune_state *state) {
-    const orw_finetune_setup *setup = state->setup;
+orw_status orw_relabel_fits(const orw_method *method, const orw_plan *plan, int minibatch, int prompts) {
     const char *const key = "finetune.relabel: found true";
-    if (setup->conditions.count < 2)
+    if (prompts < 2)
         return orw_error(ORW_ERR_INPUT, "%s, expected false, or a model with two or more prompts or classes", key);
-    if (!state->minibatch) return orw_error(ORW_ERR_INPUT, "%s, expected finetune.minibatch above 0 with it", key);
-    if (setup->method->control_variate > 0)
+    if (minibatch == 0) return orw_error(ORW_ERR_INPUT, "%s, expected finetune.minibatch above 0 with it", key);
+    if (method->control_variate > 0)
         return orw_error(ORW_ERR_INPUT,
                          "%s, expected weight.control_variate = 0 with it: v_old under one prompt is not the flow of "
                          "the samples of all",
                          key);
-    if (setup->method->ratio_points)
+    if (method->ratio_points)
         return orw_error(ORW_ERR_INPUT, "%s, expected false with %s, which knows a sample under its own prompt alone",
-                         key, setup->method->name);
-    if (setup->conditions.count <= INT_MAX / ORW_MOST_REWARDS / state->batch->plan.batch) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s with %d samples and %d prompts, expected fewer pairs of them", key,
-                     state->batch->plan.batch, setup->conditions.count);
+                         key, method->name);
+    if (prompts <= INT_MAX / ORW_MOST_REWARDS / plan->batch) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s with %d samples and %d prompts, expected fewer pairs of them", key, plan->batch,
+                     prompts);
 }
 
 orw_status orw_relabel_open(orw_finetune_state *state) {
     if (!orw_config_bool(state->setup->place->config, "finetune.relabel")) return ORW_OK;
-    ORW_CALL(check(state));
     const int prompts = state->setup->conditions.count;
     orw_plan plan = state->batch->plan;
     plan.batch *= prompts;

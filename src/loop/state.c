@@ -116,6 +116,7 @@ static orw_status open_all(orw_finetune_state *state) {
     if (setup->method->point != ORW_POINT_PATH)
         ORW_CALL(orw_batch_keep_rollouts(state->batch, state->sampler.solver.steps));
     if (setup->method->ratio_points) ORW_CALL(orw_batch_keep_log_ratio(state->batch));
+    ORW_CALL(orw_minibatch_fits(config, setup->method, &plan, setup->conditions.count));
     ORW_CALL(orw_minibatch_create(state, &state->minibatch));
     ORW_CALL(orw_relabel_open(state));
     orw_baseline_open(setup, state->batch, state->side, &state->baseline);

@@ -52,6 +52,7 @@ orw_status orw_run_foresee(orw_program *program, const orw_variant *variant, con
                            orw_config_int(config, "parallel.shards"), &plan));
     if (method.point == ORW_POINT_STEP) ORW_CALL(orw_sampler_from_config(config, &sampler));
     ORW_CALL(orw_method_fits(&method, &plan, prompts > 0 ? prompts : 1));
+    ORW_CALL(orw_minibatch_fits(config, &method, &plan, prompts));
     return orw_program_foresee(program, sub, stages, parents, config);
 }
 

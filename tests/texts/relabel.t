@@ -89,5 +89,6 @@ refused "expected finetune.minibatch above 0" finetune.minibatch=0
 refused "expected weight.control_variate = 0" weight.control_variate=1
 run $tune --set run.orw.method=tilt --set tilt.beta=0.05 --out refused
 like "$status $(tail -n 1 tap.err)" "^2 .*expected false with tilt" "refused: a method that weighs by the density of its own prompt"
+is "$(find refused -name '*.h5' 2> /dev/null)" "" "before anything is computed"
 
 done_testing
