@@ -96,6 +96,7 @@ take_samples() { # take_samples EXPERIMENT
     [ -f "$list" ] || return 0
     mkdir -p "$at"
     columns=$( (cat "$tables/$1"/runs/*/provenance.tsv 2> /dev/null || true) | awk -F '\t' '$1 == "prompts.count" && $2 > 0 { print $2; exit }')
+    [ -n "$columns" ] || columns=$(awk 'NR > FNR { exit } !/^#/ { n++ } END { print n }' "$tables/$1"/runs/*/prompts.tsv 2> /dev/null || true)
     for run in base $(sort -t $'\t' -k2,2 -k3,3g -k4,4g "$list" | awk -F '\t' '$5 == "yes" && !seen[$2 "|" $3]++ { print $1 }'); do
         final=$results/$1/runs/$run/samples/final.h5
         reason=''

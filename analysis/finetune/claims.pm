@@ -22,8 +22,8 @@ sub prompts {
     my ($data, $of, $setting) = @_;
     my @checks;
     for my $part ([ prompts => 'prompts' ], [ unseen => 'unseen prompts' ]) {
-        my @tables = grep { defined } map { read_list("$data/runs/$of->{$_}{run}/$part->[0].tsv", qw(prompt count thing right chance)) } sort keys %$of or next;
-        my ($thing, $right, $chance) = map { my $c = $_; [ map { interval(map { number($_->[$c]) // () } @{ $_->{rows} })->{mean} // 0 } @tables ] } 2 .. 4;
+        my @tables = grep { defined } map { read_list("$data/runs/$of->{$_}{run}/$part->[0].tsv", qw(prompt count thing right base chance)) } sort keys %$of or next;
+        my ($thing, $right, $chance) = map { my $c = $_; [ map { interval(map { number($_->[$c]) // () } @{ $_->{rows} })->{mean} // 0 } @tables ] } 2, 3, 5;
         my $more = [ map { $right->[$_] - $chance->[$_] } 0 .. $#tables ];
         my ($verdict, $reason) = above_zero($more);
         push @checks, check("$part->[1]: share that shows the thing, $setting", $thing, '-', ''),

@@ -1,6 +1,7 @@
 #!/usr/bin/env perl
-# judge-prompts.pl ORW BASE.h5 SAMPLES.h5... - do photographs show what their prompts say? A row per prompt: the share of its samples that show
-# the thing, the share that are right in all, and the share of BASE's samples that would be, which is chance.
+# judge-prompts.pl ORW BASE.h5 POLICY.h5 SAMPLES.h5 - do photographs show what their prompts say? A row per prompt of SAMPLES: the share of its
+# samples that show the thing, and that are right in all. Then the share that would be right for it among all samples of BASE, and among all of
+# POLICY, whatever they were drawn for: that is chance, what a policy gets that has learnt the pictures and ignores the prompt.
 # DINOv2 names the thing. Colour and ground are read from the pixels, since no second image-text model is at hand.
 use strict;
 use warnings;
@@ -20,19 +21,19 @@ my ($COLOURED, $GRASSY) = (0.2, 0.4); # shares of the middle of a picture, and o
 
 sub fail { print STDERR "judge-prompts.pl: $_[0]\n"; exit 2 }
 
-fail('expected ORW BASE.h5 SAMPLES.h5...') if @ARGV < 3;
-my ($orw, $base, @files) = @ARGV;
+fail('expected ORW BASE.h5 POLICY.h5 SAMPLES.h5') if @ARGV != 4;
+my ($orw, @files) = @ARGV;
 my $scratch = tempdir(CLEANUP => 1);
-my @samples = map { samples_of($_) } @files;
-my @chance = samples_of($base);
+my %read;
+my ($base, $policy, $samples) = map { $read{$_} //= [ samples_of($_) ] } @files;
 my (%of, @prompts);
-for my $sample (@samples) {
+for my $sample (@$samples) {
     my $prompt = $sample->{prompt} // fail('found samples without prompts, expected those of a model that takes some');
     push @prompts, $prompt unless $of{$prompt};
     push @{ $of{$prompt} }, $sample;
 }
-my @rows = map { [ $_, scalar @{ $of{$_} }, share(\&shows_thing, $_, $of{$_}), share(\&is_right, $_, $of{$_}), share(\&is_right, $_, \@chance) ] } @prompts;
-print "# prompt\tcount\tthing\tright\tchance\n", map { join("\t", @$_) . "\n" } @rows;
+my @rows = map { [ $_, scalar @{ $of{$_} }, share(\&shows_thing, $_, $of{$_}), share(\&is_right, $_, $of{$_}), share(\&is_right, $_, $base), share(\&is_right, $_, $policy) ] } @prompts;
+print "# prompt\tcount\tthing\tright\tbase\tchance\n", map { join("\t", @$_) . "\n" } @rows;
 
 # The rows that a command prints, split at tabs. What else it says is of interest only if it fails.
 sub rows_of {

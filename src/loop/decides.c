@@ -16,6 +16,12 @@ static bool only_adds(const orw_option *option) {
     return false;
 }
 
+bool orw_asks_for(const orw_config *config, const char *key) {
+    const orw_option *ours = orw_finetune_options;
+    while (ours->key && ours != orw_config_option(config, key)) ours++;
+    return ours->key && strcmp(orw_config_raw(config, key), ours->preset) != 0;
+}
+
 bool orw_key_decides_run(const orw_config *config, const char *key) {
     const orw_option *option = orw_config_option(config, key);
     const char *owner = orw_method_of_key(key);

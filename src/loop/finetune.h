@@ -41,6 +41,8 @@ void orw_take_common(const orw_method *method, orw_batch *batch);
 orw_status orw_estimate_log_ratio(const orw_comm *comm, const orw_field *old, float *reference, double guidance,
                                   orw_tape *tape, uint64_t seed, int points, double until, orw_batch *batch,
                                   int64_t *evaluations);
+/* Is this key of orw_finetune_options other than its preset? Not where a program has a key of its own of that name. */
+bool orw_asks_for(const orw_config *config, const char *key);
 bool orw_all_finite(const float *x, size_t count);
 bool orw_skips(const orw_config *config);                                       /* finetune.on_nan = skip */
 orw_status orw_summarise_rewards(const orw_batch *batch, orw_summary *summary); /* of samples that are not left out */

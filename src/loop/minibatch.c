@@ -45,8 +45,8 @@ void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, in
 static orw_status check(const orw_method *method, const orw_plan *plan, int count) {
     if (!orw_method_is_weighted_flow(method))
         return orw_error(ORW_ERR_INPUT,
-                         "finetune.minibatch: found %d with the method %s; expected 0, or a method whose loss is "
-                         "w |v - u|^2, such as orw",
+                         "finetune.minibatch: found %d with the method %s; expected 0, or a method with the "
+                         "paper's loss, such as orw, offline or raft",
                          count, method->name);
     if (method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0)
         return orw_error(ORW_ERR_INPUT,
@@ -60,15 +60,19 @@ static orw_status check(const orw_method *method, const orw_plan *plan, int coun
                      count, plan->shards, plan->batch);
 }
 
+static int size_asked(const orw_config *config) {
+    return orw_asks_for(config, "finetune.minibatch") ? orw_config_int(config, "finetune.minibatch") : 0;
+}
+
 orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
-    const int count = orw_config_int(config, "finetune.minibatch");
+    const int count = size_asked(config);
     if (count) ORW_CALL(check(method, plan, count));
-    return orw_config_bool(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;
+    return orw_asks_for(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;
 }
 
 orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch **minibatch) {
     const orw_batch *batch = state->batch;
-    const int count = orw_config_int(state->setup->place->config, "finetune.minibatch");
+    const int count = size_asked(state->setup->place->config);
     *minibatch = NULL;
     if (count == 0) return ORW_OK;
     const size_t part = (size_t)(count / batch->plan.shards);

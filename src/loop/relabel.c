@@ -27,7 +27,7 @@ orw_status orw_relabel_fits(const orw_method *method, const orw_plan *plan, int 
 }
 
 orw_status orw_relabel_open(orw_finetune_state *state) {
-    if (!orw_config_bool(state->setup->place->config, "finetune.relabel")) return ORW_OK;
+    if (!orw_asks_for(state->setup->place->config, "finetune.relabel")) return ORW_OK;
     const int prompts = state->setup->conditions.count;
     orw_plan plan = state->batch->plan;
     plan.batch *= prompts;

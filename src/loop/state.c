@@ -88,8 +88,7 @@ static orw_status allocate(orw_finetune_state *state) {
     state->gradient = aligned_alloc(64, (P + ORW_REPORT_SLOTS) * sizeof(float));
     if (!state->gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a gradient of %zu parameters", P);
     ORW_CALL(orw_tape_create(&state->side));
-    if (strcmp(orw_config_text(setup->place->config, "finetune.optimiser"), "muon") == 0)
-        ORW_CALL(orw_muon_room(setup->network, &state->muon));
+    if (orw_asks_for(setup->place->config, "finetune.optimiser")) ORW_CALL(orw_muon_room(setup->network, &state->muon));
     return orw_optimiser_create(P, &state->optimiser);
 }
 

@@ -137,7 +137,8 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
     if (state->minibatch) orw_minibatch_choose(state->minibatch, state);
     ORW_CALL(orw_engine_gradient(state->engine, shard_loss, &context, state->gradient));
     const double left_out = round((double)state->gradient[P + ORW_REPORT_LEFT_OUT] * state->batch->plan.batch);
-    if (left_out > 0 && left_out >= learnt)
+    /* A minibatch may be one sample, several times. */
+    if (left_out > 0 && left_out >= learnt && !state->minibatch)
         return orw_error(ORW_ERR_NUMERIC, "round %d, update %lld, seed %llu: no sample has a finite loss; expected one",
                          state->batch->round, (long long)state->optimiser->step,
                          (unsigned long long)state->setup->seed);
@@ -146,7 +147,8 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
     state->left_out += left_out;
     orw_moving_average(P, state->behaviour.decay, state->field.values, state->behaviour.average);
     /* The engine divides by the whole batch, a mean by those that count. */
-    const double counted = present - left_out * present / learnt, scale = state->batch->plan.batch / counted;
+    const double counted = present - left_out * present / learnt,
+                 scale = counted > 0 ? state->batch->plan.batch / counted : 0;
     state->flow += scale * state->gradient[P + ORW_REPORT_FLOW];
     state->w2 += scale * state->gradient[P + ORW_REPORT_W2];
     state->loss_evaluations += state->gradient[P + ORW_REPORT_EVALUATIONS];

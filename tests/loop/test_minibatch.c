@@ -96,6 +96,16 @@ static void refused(fixture *self, const char *setting, const char *method, cons
        "refused: %s", words);
 }
 
+static void test_own_keys(fixture *self) {
+    static const orw_option own[] = {{"finetune.minibatch", ORW_TEXT, "", "3", 0, 0, NULL, "a program's", NULL},
+                                     {.key = NULL}};
+    static const orw_option *const tables[] = {own, orw_train_options, orw_finetune_options, NULL};
+    static const char *const none[] = {NULL};
+    const orw_plan plan = {.batch = 8, .shards = 2};
+    ok(fixture_keys(self, tables, none) && orw_minibatch_fits(self->config, &orw_method_awm, &plan, 0) == ORW_OK,
+       "a program's own key of that name asks for no minibatch");
+}
+
 static void tests(fixture *self) {
     test_choice();
     test_end(self, "weight.control_variate=1", 0);
@@ -108,6 +118,7 @@ static void tests(fixture *self) {
     refused(self, "finetune.relabel=true", "orw", "two or more prompts");
     fixture_set(self, "weight.control_variate=1");
     refused(self, "weight.control_limit=local", "orw", "weight.control_limit = local");
+    test_own_keys(self);
 }
 
 int main(int argc, char **argv) {

@@ -12,7 +12,7 @@ brightness() { # brightness MODEL PROMPT
     "$orw" sample "$1" pictures/ --count 32 --steps 4 --prompt "$2" > /dev/null 2>&1 &&
         "$orw" score --reward brightness --dataset folder:pictures 2> /dev/null | awk '!/^#/ { sum += $2; n++ } END { print sum / n }'
 }
-first() { "$orw" export "$(of "$1" run.h5)" metrics | awk -v name="$2" 'NR == 1 { for (i = 2; i <= NF; i++) if ($i == name) c = i - 1 } NR == 2 { print $c }'; }
+last() { "$orw" export "$(of "$1" run.h5)" metrics | awk -v name="$2" 'NR == 1 { for (i = 2; i <= NF; i++) if ($i == name) c = i - 1 } END { print $c }'; }
 holds() { awk "BEGIN { exit !($1) }"; }
 
 printf 'a white dog\na black cat\na black horse\n' > three.txt
@@ -54,6 +54,10 @@ is "$status" 0 "it runs: $(tail -n 1 tap.err)"
 white=$(brightness "$(of one policy.h5)" 'a white dog') black=$(brightness "$(of one policy.h5)" 'a black cat')
 holds "$white > $black + 0.25"
 report $? "one policy follows both prompts: brightness $white and $black"
+run $tune --set finetune.relabel=false --set finetune.rounds=9 --out own
+white=$(brightness "$(of own policy.h5)" 'a white dog') black=$(brightness "$(of own policy.h5)" 'a black cat')
+holds "$white > $black + 0.25"
+report $? "and so it does by a minibatch alone: $white and $black"
 run $tune --set finetune.optimiser=adamw --out adamw
 [ "$status" = 0 ] && [ "$(digest adamw)" != "$(digest one)" ]
 report $? "AdamW ends elsewhere"
@@ -69,17 +73,19 @@ run $tune --set finetune.rounds=3 --set checkpoint.keep=true --out stopped
 run $tune --set checkpoint.keep=true --extend --out stopped
 is "$(digest stopped)" "$(digest one || echo none)" "so does a run that goes on from a checkpoint"
 
-clip="$tune --set reward=clip --set clip.model=$encoder --set finetune.rounds=1 --set finetune.batch=8"
+clip="$tune --set reward=clip --set clip.model=$encoder --set finetune.rounds=2 --set finetune.batch=8 --set finetune.rate=0 --set weight.tau=0"
 run $clip --out clip-all
 run $clip --set finetune.relabel=false --out clip-own
-holds "($(first clip-all reward_mean) - $(first clip-own reward_mean))^2 + ($(first clip-all reward_sd) - $(first clip-own reward_sd))^2 < 1e-12"
+holds "($(last clip-all reward_mean) - $(last clip-own reward_mean))^2 + ($(last clip-all reward_sd) - $(last clip-own reward_sd))^2 < 1e-12"
 report $? "the reward that is logged is that of each sample's own prompt"
+holds "($(last clip-all loss_flow) / $(last clip-own loss_flow) - 1)^2 < 0.05"
+report $? "and the loss a mean over the pairs"
 
 gaps="$tune --set reward=command:./gaps.py --set finetune.rounds=1 --set evaluate.count=2"
 run $gaps --set finetune.on_nan=skip --out gaps-all
 run $gaps --set finetune.on_nan=skip --set finetune.relabel=false --out gaps-own
-holds "$(first gaps-all left_out_rewards) > $(first gaps-own left_out_rewards) && $(first gaps-all loss_flow) > 0"
-report $? "a sample without a score under any prompt is left out: $(first gaps-all left_out_rewards), under its own $(first gaps-own left_out_rewards)"
+holds "$(last gaps-all left_out_rewards) > $(last gaps-own left_out_rewards) && $(last gaps-all loss_flow) > 0"
+report $? "a sample without a score under any prompt is left out: $(last gaps-all left_out_rewards), under its own $(last gaps-own left_out_rewards)"
 
 refused() { # refused WORDS SETTING
     run $tune --set "$2" --out refused

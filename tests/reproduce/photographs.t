@@ -1,0 +1,71 @@
+#!/bin/sh
+# photographs.t - the rules for steering that DINOv2 judges, at their bounds; and the judge of prompts, on pictures of known colours.
+exec perl -I"$ORW_ROOT/analysis" -I"$ORW_ROOT/analysis/perl" - <<'END'
+use strict;
+use warnings;
+use File::Path qw(make_path);
+use Test::More;
+use steering::claims;
+
+sub append { my ($path, @rows) = @_; open my $file, '>>', $path or die "$path: $!"; print {$file} map { join("\t", @$_) . "\n" } @rows }
+
+my %BASE = (reward_mean => 0.1, dino_share => 0.1, dino_sure => 0.6, dino_class_variety => 0.7, pairwise_variance => 0.3, count => 48);
+my %GOOD = ('orw 0' => { reward_mean => 0.9, dino_share => 0.9, dino_class_variety => 0.3 }, 'orw 1' => { reward_mean => 0.6, dino_share => 0.51 },
+    'offline 0' => { dino_share => 0.5 }, 'control 0' => {});
+my $worlds = 0;
+
+# The lines of C6 that do not hold, where one setting ends with one column changed.
+sub failing {
+    my ($changed, %change) = @_;
+    my $data = 'world' . $worlds++;
+    my @names = sort keys %BASE;
+    make_path($data);
+    append("$data/runs.tsv", [ '# name', qw(method alpha seed complete) ]);
+    for my $setting (keys %GOOD) {
+        my %end = (%BASE, %{ $GOOD{$setting} }, $setting eq $changed ? %change : ());
+        for my $seed (1 .. 3) {
+            my $name = "$setting $seed" =~ tr/ /-/r;
+            make_path("$data/runs/$name");
+            append("$data/runs.tsv", [ $name, split(' ', $setting), $seed, 'yes' ]);
+            append("$data/runs/$name/provenance.tsv", [ 'run.reward', 'clip' ]);
+            append("$data/runs/$name/evaluation.tsv", [ '# round', @names ], [ 0, @BASE{@names} ], [ 1, @end{@names} ]);
+        }
+    }
+    my @rows = @{ steering::claims::judge($data, {})->{rows} };
+    return join '; ', $rows[-1]{verdict}, map { "$_->{quantity} ($_->{setting})" } grep { $_->{verdict} =~ /not reproduced|fails/ } @rows;
+}
+is(failing(''), 'reproduced', 'every bound is met');
+is(failing('orw 0', dino_share => 0.89), 'partly; nearly all are judged right (alpha=0)', 'less than 0.9 at alpha = 0');
+like(failing('orw 1', dino_share => 0.49), qr/^partly; [^;]*rise beyond 0.5[^;]*$/, 'less than half the rise at alpha = 1');
+like(failing('orw 1', dino_class_variety => 0.3), qr/^partly; variety[^;]*$/, 'no more variety');
+like(failing('offline 0', dino_share => 0.9), qr/^partly; [^;]*above offline[^;]*$/, 'offline does as well');
+like(failing('control 0', dino_share => 0.6), qr/^partly; [^;]*above no reward[^;]*\(alpha=1\)$/, 'the control drifts past alpha = 1');
+like(failing('orw 0', dino_sure => 0.49), qr/^suspect; share that DINOv2 names surely/, 'fewer samples are named surely');
+like(failing('orw 0', pairwise_variance => 0.14), qr/^suspect; pairwise variance/, 'samples are all alike');
+
+# In place of the tool: a file has a line for each sample of 8 x 8 pixels, with its prompt, its class, and the colours of its middle and its edge.
+append('orw', [ <<'TOOL' ]);
+#!/usr/bin/env perl
+my ($command) = @ARGV;
+open my $file, '<', $ARGV[ $command eq 'export' ? 3 : 1 ] or die "orw: error: no such file\n";
+my @samples = map { chomp; [ split /\t/ ] } <$file>;
+print map { $command eq 'judge' ? "file\t0\t$_->[1]\t1\n" : "0\t$_->[0]\n" } @samples;
+exit unless $command eq 'export';
+open my $npy, '>', $ARGV[2];
+print {$npy} "{'shape': (" . @samples . ", 8, 8, 3), }\n";
+for my $s (@samples) { print {$npy} pack 'H6', $s->[ $_ % 8 > 1 && $_ % 8 < 6 && $_ > 15 && $_ < 48 ? 2 : 3 ] for 0 .. 63 }
+TOOL
+chmod 0755, 'orw';
+append('base', [qw(- automobile 2030c0 d02020)], [qw(- automobile d02020 808080)]);
+append('policy', [ 'a red car', qw(automobile d02020 808080) ], [ 'a red car', qw(automobile 2030c0 d02020) ], [ 'a red car', qw(truck d02020 808080) ],
+    [ 'a red car', qw(automobile c01030 40a030) ], [ 'a white horse on grass', qw(horse f0f0f0 40a030) ], [ 'a white horse on grass', qw(horse f0f0f0 808080) ],
+    [ 'a white horse on grass', qw(horse 804010 40a030) ], [ 'a white horse on grass', qw(horse 101010 40a030) ]);
+append('other', [ 'a brown horse', qw(horse 804010 808080) ], [ 'a black horse', qw(horse 804010 101010) ], [ 'a blue car', qw(automobile 2030c0 808080) ]);
+append('strange', [ 'a banana', qw(frog 000000 000000) ]);
+sub judged { my $said = `"$ENV{ORW_ROOT}/analysis/finetune/judge-prompts.pl" ./orw base policy $_[0] 2>&1`; return ($? >> 8) . ' ' . $said =~ s/^#.*\n//r =~ tr/\t\n/ ;/r }
+is(judged('policy'), '0 a red car 4 0.75 0.5 0.5 0.25;a white horse on grass 4 1 0.25 0 0.125;', 'thing, colour and ground must all be right');
+is(judged('other'), '0 a brown horse 1 1 1 0 0.125;a black horse 1 1 0 0 0.125;a blue car 1 1 1 0.5 0.125;', "chance is that of the policy's own pictures");
+like(judged('strange'), qr/^2 judge-prompts.pl: 'a banana': expected one of[^;]*;$/, 'a prompt that names no class');
+is(judged('missing'), '2 judge-prompts.pl: no such file;', "the tool's error");
+done_testing;
+END
