@@ -104,7 +104,7 @@ sub within { my ($quantity, @ends) = @_; return $quantity =~ /^share/ && $quanti
 
 sub profiles {
     print "## Profiles\n\n`PROFILE/EXPERIMENT.tar.gz` holds the tables, configuration and commit of every run (the theorems' T7: `theory/tilts.tsv`).\n",
-        "`PROFILE/samples` shows one seed per setting. Hours were clocked beside other work.\n\n";
+        "`PROFILE/samples` shows one seed per setting, where there is room. Hours were clocked beside other work.\n\n";
     head('all numbers', 'methods and settings compared', 'runs', 'CPU', 'core-hours');
     for my $profile (@profiles) {
         my @compared = map { m{/(\w+)-methods\.tsv\z} ? "[$1]($profile/$1-methods.tsv)" : () } tables_below("$folder/$profile", '*');

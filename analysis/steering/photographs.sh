@@ -43,8 +43,6 @@ draw_photographs() {
         "$(base_level reward_mean)" "${settings[@]}"
     draw_bands judge_vs_update "Samples that DINOv2 calls what the text names" "share judged right" dino_share evaluation update "$update" C6 \
         "$(base_level dino_share)" "${settings[@]}"
-    draw_pairs variety_vs_judge "Variety against what DINOv2 sees" dino_share "share judged right" dino_class_variety \
-        "variety among those judged right" C6 "${settings[@]}"
     draw_page page-alpha "Steering to \"$text\": reward and what DINOv2 sees - $dataset, profile $profile" \
         "$(bands_words); sheets: samples of the first seed" C6 "reward_vs_update judge_vs_update" "${sheets[@]}"
     draw_health
