@@ -80,7 +80,8 @@ usage() {
              experiment by running its beginning again: is it where single published runs lie?
 
 Options
-  --profile NAME   smoke | quick | standard | plain | variate | drift | methods | rates | tuned | controls | fashion | ddpm | photographs | cubes | paper (default quick; of figures alone, that of the results)
+  --profile NAME   smoke | quick | standard | plain | variate | drift | methods | rates | tuned | controls | fashion | ddpm | photographs | trucks | dogs | prompts | cubes | paper
+                   (default quick; of figures alone, that of the results)
   --np N           MPI ranks (default: all cores); never more than an experiment has shards; results do not depend on it. A sweep of as
                    many runs or more is run side by side, each on one
   --only NAME      one experiment, a folder of experiments/

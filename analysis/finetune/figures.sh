@@ -69,7 +69,7 @@ draw_finetune() {
         update "$update" "" "" "${settings[@]}"
     draw_bands pairwise_variance_vs_update "Spread of the samples" "pairwise variance of the pixels" pairwise_variance evaluation \
         update "$update" "" "$(base_level pairwise_variance)" "${settings[@]}"
-    draw_bands sliced_w2_images_vs_update "Distance to real images" "sliced squared W2 to test images" sliced_w2_images evaluation \
+    [ -z "$(base_level sliced_w2_images)" ] || draw_bands sliced_w2_images_vs_update "Distance to real images" "sliced squared W2 to test images" sliced_w2_images evaluation \
         update "$update" "" "$(base_level sliced_w2_images)" "${settings[@]}"
     [ ! -f "$results/base/run.h5" ] || draw_pretraining
     finetune_grids
