@@ -88,15 +88,15 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_FINETUNE},
     {"finetune.minibatch", ORW_INT, "samples", "0", 0, 1e6, NULL,
      "each update takes so many of the round's samples, chosen by weight: the same gradient in expectation, and far "
-     "cheaper where few samples have the weight. 0: all of them",
+     "cheaper where few samples have the weight. A multiple of parallel.shards, up to finetune.batch; 0: all of them",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.relabel", ORW_BOOL, "", "false", 0, 0, NULL,
      "with prompts and a minibatch: every sample is scored under every prompt, and teaches those that it fits",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     TIME_OPTIONS("finetune", ORW_STAGE_FINETUNE, "distribution of t in the loss (the W2 bound assumes uniform)"),
     OPTIMISER_OPTIONS("finetune", ORW_STAGE_FINETUNE, "4e-4", "0", "1", "0", "0.999", "1"),
-    {"finetune.optimiser", ORW_CHOICE, "", "adamw", 0, 0, "adamw|muon", "as pretrain.optimiser",
-     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.optimiser", ORW_CHOICE, "", "adamw", 0, 0, "adamw|muon",
+     "as pretrain.optimiser; both take finetune.rate", ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.gain", ORW_REAL, "", "4", 1, 1e6, NULL,
      "diffusion models only: the loss is weighted by t so that an error of the network counts at most this many times; "
      "for predicted noise the weight is min(1, gain t)^2",

@@ -70,6 +70,13 @@ static void tell_batch(const orw_rewards *rewards, orw_batch *pairs, orw_batch *
     }
 }
 
+static bool tells_prompts_apart(const orw_batch *pairs) {
+    for (int entry = 0; entry < pairs->plan.batch; entry++)
+        if (!pairs->left_out[entry] && pairs->reward[entry] != pairs->reward[entry - entry % pairs->groups])
+            return true;
+    return false;
+}
+
 orw_status orw_relabel_score(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     orw_batch *pairs = state->pairs, *batch = state->batch;
@@ -83,5 +90,8 @@ orw_status orw_relabel_score(orw_finetune_state *state) {
         pairs->left_out[entry] = batch->left_out[entry / pairs->groups];
     pairs->left_out_count = batch->left_out_count * pairs->groups;
     pairs->round = batch->round;
+    if (batch->round == 0 && !tells_prompts_apart(pairs))
+        orw_warn("finetune.relabel: the reward is the same under every prompt, so all will draw alike; expected one "
+                 "that reads the prompt, such as clip with {} in reward.text");
     return ORW_OK;
 }

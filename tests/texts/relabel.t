@@ -81,6 +81,10 @@ report $? "the reward that is logged is that of each sample's own prompt"
 holds "($(last clip-all loss_flow) / $(last clip-own loss_flow) - 1)^2 < 0.05"
 report $? "and the loss a mean over the pairs"
 
+unlike "$(run $clip --out clip-again && echo "$err")" "same under every prompt" "a reward that reads the prompt gets no warning"
+run $clip --set reward.text=frog --out blind
+like "$err" "warning: .*same under every prompt" "one that does not is warned of"
+
 gaps="$tune --set reward=command:./gaps.py --set finetune.rounds=1 --set evaluate.count=2"
 run $gaps --set finetune.on_nan=skip --out gaps-all
 run $gaps --set finetune.on_nan=skip --set finetune.relabel=false --out gaps-own
