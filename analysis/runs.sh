@@ -163,12 +163,11 @@ mean_of() { # mean_of FILE COLUMN; of its numbers, as not every awk knows nan
 
 # draw_bands NAME QUANTITY YLABEL COLUMN TABLE AGAINST XLABEL CLAIMS BASE SETTING...; SETTING: METHOD ALPHA LABEL, | between.
 # `paper`, if set by the caller: a file of the paper's points, x<TAB>y<TAB>label. `resting`: lines ALPHA LEVEL, where theory has it rest.
-# `smoothing=1`: no moving mean, for runs of few rounds.
 draw_bands() {
     local name=$1 quantity=$2 ylabel=$3 column=$4 table=$5 against=$6 xlabel=$7 claims=$8 base=$9 setting method alpha label tables run
     local files='' labels='' styles='' sources='' seeds='' inputs smooth='' note='' these='' kinds='' low high most=0 over level rests=''
     # Rewards of one round are of few samples: their moving mean is drawn. Evaluations are drawn as they are.
-    if [ "$table" = metrics ] && [ "${smoothing:-5}" != 1 ]; then
+    if [ "$table" = metrics ]; then
         smooth='--smooth 5'
         note=', moving mean over 5 rounds'
     fi

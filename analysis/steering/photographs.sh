@@ -28,7 +28,7 @@ measure_denial() {
 }
 
 draw_photographs() {
-    local settings=() sheets=("grid-base|base model") setting method alpha label name smoothing=1
+    local settings=() sheets=("grid-base|base model") setting method alpha label name
     [ -n "${wanted#*/}" ] || measure_denial
     draw_grid grid-base "$results/runs/base/samples/final.h5" "Base model - $dataset, profile $profile" "Samples before fine-tuning" C6 48
     mapfile -t settings < <(settings_of orw offline control)
@@ -39,7 +39,7 @@ draw_photographs() {
             "Samples at the end, seed $(seed_of "$name"); judged right $(printf %.2f "$(last_value "$name" dino_share)")" C6 48
         case $method in orw | offline | control) sheets+=("$setting|$label") ;; esac
     done < <(methods_of_runs | while read -r method; do settings_of "$method"; done)
-    draw_bands reward_vs_update "Score under \"$text\" while fine-tuning" "mean reward of a round's samples" reward_mean metrics update "$update" C6 \
+    draw_bands reward_vs_update "Score under \"$text\" while fine-tuning" "mean reward" reward_mean evaluation update "$update" C6 \
         "$(base_level reward_mean)" "${settings[@]}"
     draw_bands judge_vs_update "Samples that DINOv2 calls what the text names" "share judged right" dino_share evaluation update "$update" C6 \
         "$(base_level dino_share)" "${settings[@]}"
