@@ -23,11 +23,13 @@ sub prompts {
     my @checks;
     for my $part ([ prompts => 'prompts' ], [ unseen => 'unseen prompts' ]) {
         my @tables = grep { defined } map { read_list("$data/runs/$of->{$_}{run}/$part->[0].tsv", qw(prompt count thing right base chance)) } sort keys %$of or next;
-        my ($thing, $right, $chance) = map { my $c = $_; [ map { interval(map { number($_->[$c]) // () } @{ $_->{rows} })->{mean} // 0 } @tables ] } 2, 3, 5;
+        my ($thing, $right, $base, $chance) = map { my $c = $_; [ map { interval(map { number($_->[$c]) // () } @{ $_->{rows} })->{mean} // 0 } @tables ] } 2 .. 5;
         my $more = [ map { $right->[$_] - $chance->[$_] } 0 .. $#tables ];
         my ($verdict, $reason) = above_zero($more);
         push @checks, check("$part->[1]: share that shows the thing, $setting", $thing, '-', ''),
             check("$part->[1]: share judged right, $setting", $right, '-', 'thing, colour and ground'),
+            check("$part->[1]: share that the base model gets right, $setting", $base, '-', ''),
+            check("$part->[1]: chance, $setting", $chance, '-', "the policy's own samples, whatever they were drawn for"),
             check("$part->[1]: share judged right above chance, $setting", $more, holds($verdict), $reason);
     }
     return @checks;
