@@ -73,7 +73,7 @@ help:
 	@echo "make faults     let a disk fail at FAULTS=all operations of a small run, each in turn; no result may be wrong"
 	@echo "make sanitize   the tests under the address and undefined-behaviour sanitizers"
 	@echo "make fuzz       each parser under libFuzzer for FUZZ_SECONDS=60 (clang; tests/fuzz/README.md)"
-	@echo "make lint       cppcheck, the order of the rooms, clang-format, and all linters on new code (scripts/lint.sh)"
+	@echo "make lint       cppcheck, the order of the modules, clang-format, and all linters on new code (scripts/lint.sh)"
 	@echo "make format     let clang-format lay the sources out"
 	@echo "make clean      remove $(BUILD)/"
 	@echo "./reproduce.sh  the figures; ./reproduce.sh --help"
@@ -204,7 +204,7 @@ format:
 # cppcheck does not see that the kernels' unrolled loops run; gcc's -Wmaybe-uninitialized does.
 lint:
 	clang-format --dry-run -Werror $(FORMATTED)
-	scripts/rooms.sh
+	scripts/modules.sh
 	scripts/lint.sh
 	cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --enable=warning,portability \
 	  --suppress=missingIncludeSystem --suppress=unknownMacro --suppress='uninitvar:src/tensor/kernels_*.part.h' -Iinclude src experiments

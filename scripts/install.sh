@@ -45,7 +45,7 @@ shared_files() {
     find data data/models -maxdepth 1 -type f \( -path 'data/models/*' -o -name 'fetch*' -o -name README.md -o -name SHA256SUMS \)
     find experiments -type f ! -name '*.[ch]' ! -name '*.pyc'
     find scripts -type f | grep -v -E \
-        '^scripts/(__|bochs|busy|chaos|completion|describe-build|emulate|faults|hdf5|install|lint|man\.|oracles|orw\.pc|peer|publish-|python|rooms|torment|update-)'
+        '^scripts/(__|bochs|busy|chaos|completion|describe-build|emulate|faults|hdf5|install|lint|man\.|oracles|orw\.pc|peer|publish-|python|modules|torment|update-)'
     printf '%s\n' ./*.md CITATION.cff LICENSE pyproject.toml reproduce.sh | grep -v CONTRIBUTING
     [ -e "$share/orw/jobs/site.conf" ] || echo jobs/site.conf # a site's edits outlive an update
 }

@@ -81,7 +81,8 @@ static float learn_point(const orw_baseline *self, trial *try, const orw_seen *s
     return (float)(share * most * fmin(1, fmax(0, mean_there(self->state.moments + k, s, all / share / most))));
 }
 
-orw_status orw_baseline_at(const orw_baseline *self, const orw_seen *seen, float *b, float *report) {
+orw_status orw_baseline_at(const void *baseline, const orw_seen *seen, float *b, float *report) {
+    const orw_baseline *self = baseline;
     const orw_rewards *rewards = self->setup->rewards;
     const size_t count = (size_t)seen->image.count, parts = (size_t)rewards->trained;
     float *each = malloc((count * parts + 1) * sizeof *each);

@@ -5,6 +5,12 @@
 #include "finetune.h"
 #include "tables.h"
 
+void orw_finetune_clock(orw_finetune_state *state, int phase) {
+    double now = orw_seconds();
+    state->phase[phase] += now - state->phase_started;
+    state->phase_started = now;
+}
+
 /* Shrinking samples with a rising reward: a solver with too few steps, or a reward that is fooled. Said once. */
 static void watch_spread(orw_finetune_state *state, double reward, double spread) {
     const orw_table *metrics = state->metrics;
@@ -102,4 +108,11 @@ orw_status orw_finetune_save(orw_finetune_state *state) {
     ORW_CALL(orw_work_save(&state->work));
     orw_finetune_clock(state, ORW_PHASE_WRITE);
     return ORW_OK;
+}
+
+orw_status orw_finetune_put_down(orw_finetune_state *state, orw_status why) {
+    char reason[1024];
+    snprintf(reason, sizeof reason, "%s", orw_error_text());
+    orw_work_save(&state->work); /* where that fails, too, the last checkpoint is there */
+    return orw_error(why, "%s", reason);
 }

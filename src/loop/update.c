@@ -4,9 +4,9 @@
 #include <math.h>
 #include <string.h>
 
+#include "baseline.h"
 #include "minibatch.h"
 #include "orw/local.h"
-#include "terms.h"
 
 typedef struct round_context {
     orw_finetune_state *state;
@@ -101,28 +101,29 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
     const orw_lesson lesson =
         scaled(state, state->minibatch ? orw_minibatch_lesson(state->minibatch, state, first / count)
                                        : whole_shard(batch, first, count));
-    const orw_terms fresh = {.tape = tape,
-                             .side = state->side,
-                             .network = setup->network,
-                             .values = state->field.values,
-                             .behaviour = state->behaviour.moved ? state->behaviour.field.values : setup->reference,
-                             .reference = setup->reference,
-                             .gradient = gradient,
-                             .time = &state->time,
-                             .most_gain = orw_config_real(setup->place->config, "finetune.gain"),
-                             .point = setup->method->point,
-                             .groups = batch->groups,
-                             .group = setup->method->group,
-                             .count = lesson.count,
-                             .D = batch->D,
-                             .conditions = lesson.conditions,
-                             .guidance = state->sampler.solver.guidance,
-                             .weight = lesson.weight,
-                             .present = lesson.factor,
-                             .common_weight = lesson.common_weight,
-                             .baseline = setup->method->limit == ORW_LIMIT_LOCAL ? &state->baseline : NULL,
-                             .first = lesson.first,
-                             .report = report};
+    const orw_terms fresh = {
+        .tape = tape,
+        .side = state->side,
+        .network = setup->network,
+        .values = state->field.values,
+        .behaviour = state->behaviour.moved ? state->behaviour.field.values : setup->reference,
+        .reference = setup->reference,
+        .gradient = gradient,
+        .time = &state->time,
+        .most_gain = orw_config_real(setup->place->config, "finetune.gain"),
+        .point = setup->method->point,
+        .groups = batch->groups,
+        .group = setup->method->group,
+        .count = lesson.count,
+        .D = batch->D,
+        .conditions = lesson.conditions,
+        .guidance = state->sampler.solver.guidance,
+        .weight = lesson.weight,
+        .present = lesson.factor,
+        .common_weight = lesson.common_weight,
+        .baseline = {setup->method->limit == ORW_LIMIT_LOCAL ? orw_baseline_at : NULL, &state->baseline},
+        .first = lesson.first,
+        .report = report};
     orw_terms terms = fresh;
     orw_tensor *loss = loss_of(now, &lesson, &terms, lesson.left_out);
     if (!loss || isfinite(loss->data[0])) return loss; /* cppcheck-suppress returnDanglingLifetime ; on the tape */

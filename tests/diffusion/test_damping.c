@@ -3,11 +3,11 @@
  */
 #include <math.h>
 
-#include "../../src/loop/terms.h"
 #include "../model/support.h"
 #include "../tap.h"
 #include "orw/diffusion.h"
 #include "orw/named.h"
+#include "orw/private/terms.h"
 #include "orw/store.h"
 
 enum { SAMPLES = 8, NO_LIMIT = 1000000 };

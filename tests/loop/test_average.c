@@ -1,6 +1,6 @@
 /* test_average.c - the moving averages of the weights, and when v_old takes one over: what the loop drew is drawn again
  * from the policy that it should have had in each round; which policies a loss sees. */
-#include "../../src/loop/terms.h"
+#include "../../src/loop/baseline.h"
 #include "../fixture.h"
 
 enum { BATCH = 8, D = 2, ROUNDS = 7, UPDATES = 3 };
@@ -164,7 +164,7 @@ static void test_seen(orw_terms *terms) {
     double worst = 0;
     if (!ok(orw_batch_create(&plan, D, &batch) == ORW_OK, "a batch of three")) return;
     orw_baseline_open(&setup, batch, NULL, &baseline);
-    terms->baseline = &baseline;
+    terms->baseline = (orw_local_baseline){orw_baseline_at, &baseline};
     const float *b = orw_terms_baseline(terms), *old = orw_terms_v_old(terms)->data;
     for (int k = 0; k < 3 * D; k++)
         worst = fmax(worst, fabs((double)asked[k] - terms->xt[k] - (1.0 - terms->t[k / D]) * old[k]));

@@ -2,9 +2,9 @@
  * share of pre-training without them; the law of t; what an observer adds to the evaluation. */
 /* ranks: 1 2 */
 #include "../../src/fit/flow_matching.h"
-#include "../../src/loop/terms.h"
 #include "../fixture.h"
 #include "../network.h"
+#include "orw/private/terms.h"
 
 enum { SIDE = 8, D = SIDE * SIDE, CLASSES = 3 };
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../../src/loop/finetune.h"
-#include "../../src/loop/terms.h"
 #include "../tap.h"
+#include "orw/private/terms.h"
 
 static const orw_option *const tables[] = {orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_solver_options, NULL};
 enum { COUNT = 12, WIDTH = 2, NUMBERS = COUNT * WIDTH };

@@ -1,8 +1,21 @@
-/* terms.h - private: what orw_terms is made of. */
-#ifndef ORW_LOOP_TERMS_H
-#define ORW_LOOP_TERMS_H
+/* terms.h - what orw_terms is made of: the loop fills it in, a method's loss reads it through orw/method.h. */
+#ifndef ORW_PRIVATE_TERMS_H
+#define ORW_PRIVATE_TERMS_H
 
-#include "baseline.h"
+#include "orw/method.h"
+#include "orw/reward.h"
+
+/* Points of the path, `image.count` of them: what v_old sees there, and the samples that led to them. Borrowed. */
+typedef struct orw_seen {
+    orw_scored image;                  /* x_t + (1 - t) v_old, as the flow draws it */
+    const float *t, *weight, *present; /* [count]; present NULL: all are */
+} orw_seen;
+
+/* The local control variate: `at` gives b[count] of the points, and adds what they teach to `report`. */
+typedef struct orw_local_baseline {
+    orw_status (*at)(const void *context, const orw_seen *seen, float *b, float *report);
+    const void *context;
+} orw_local_baseline;
 
 struct orw_terms {
     orw_tape *tape, *side; /* `side` runs v_old and v_ref without recording */
@@ -25,7 +38,7 @@ struct orw_terms {
     orw_terms *own;                /* at these times of their rollouts, where the point is not a step */
     const float *weight, *present; /* present NULL: all are */
     const float *common_weight;    /* [count], b of the control variate, the same wherever a sample is looked at */
-    const orw_baseline *baseline;  /* or as it is at each point; else NULL */
+    orw_local_baseline baseline;   /* or as it is at each point, where its `at` is not NULL */
     int first;                     /* global index of the first sample */
     float *taken_out;              /* [count], b, once asked for */
     float *report;

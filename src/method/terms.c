@@ -1,5 +1,5 @@
 /* terms.c - the velocities that a method's loss asks for, each computed at most once per shard. */
-#include "terms.h"
+#include "orw/private/terms.h"
 #include "orw/diffusion.h"
 
 #include <math.h>
@@ -206,16 +206,17 @@ static bool tell_apart(orw_terms *terms, float *b) {
     }
     const orw_seen seen = {
         {terms->count, terms->first, image, terms->conditions}, terms->t, terms->weight, terms->present};
-    const orw_status status = orw_baseline_at(terms->baseline, &seen, b, terms->report + ORW_REPORT_BASELINE);
+    const orw_status status =
+        terms->baseline.at(terms->baseline.context, &seen, b, terms->report + ORW_REPORT_BASELINE);
     return status == ORW_OK || orw_tape_fail(terms->tape, status, "%s", orw_error_text());
 }
 
 const float *orw_terms_baseline(orw_terms *terms) {
     if (terms->taken_out) return terms->taken_out;
     float *b = orw_tape_scratch(terms->tape, (size_t)terms->count * sizeof *b);
-    if (!b || (terms->baseline && !tell_apart(terms, b))) return NULL;
+    if (!b || (terms->baseline.at && !tell_apart(terms, b))) return NULL;
     for (int i = 0; i < terms->count; i++) {
-        if (!terms->baseline) b[i] = terms->common_weight[i];
+        if (!terms->baseline.at) b[i] = terms->common_weight[i];
         if (terms->present) b[i] *= terms->present[i];
     }
     return terms->taken_out = b;
