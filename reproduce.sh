@@ -99,7 +99,7 @@ Options
   --version        version and commit
   --help           this text
 
-SIGTERM and SIGUSR1 stop a run at the end of its round, with a checkpoint, and whatever else is under way at once; exit status 75
+SIGTERM and SIGUSR1 stop a run after its piece of samples or its update, with a checkpoint, and whatever else is under way at once; exit status 75
 where something is left to do, and the same command goes on.
 
 Environment
@@ -398,7 +398,7 @@ ranks_of_call() {
     awk -v most="$most" -v shards="$shards" 'BEGIN { print most < shards ? most : shards }'
 }
 
-# A second SIGTERM is for those who do not want to wait for the end of the round.
+# A second SIGTERM is for those who do not want to wait for a checkpoint.
 terms=0
 terminated() {
     terms=$((terms + 1))

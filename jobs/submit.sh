@@ -7,6 +7,8 @@ unset CDPATH
 root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 . "$root/scripts/where.sh"
 . "$root/scripts/launch.sh"
+. "$root/scripts/stage-times.sh"
+. "$root/jobs/cost.sh"
 
 me=submit.sh heading='Usage: jobs/submit.sh' alone=./reproduce.sh
 if through_orw; then
@@ -25,6 +27,7 @@ $heading PROFILE | FILE.conf [OPTION...]
 Submits, for every experiment that has experiments/EXPERIMENT/PROFILE.conf: a job for its models (pre-training, reward models), an array
 with one task per run of its sweep (method, alpha, seed), and one job at the end for the figures and the report. Each waits for those
 before it. What is complete is not submitted, nor what is still queued or running: the same command again completes the chain.
+It first times a few samples, prints core-hours, wall time and memory, and refuses what could never start or be saved in time.
 FILE.conf is an experiment of your own; its paths and results count from the current folder.
 
 Options
@@ -61,7 +64,7 @@ die() {
 
 # ---------------------------------------------------------------- arguments
 
-profile='' dry=no only='' own='' out=$PWD/results/ # the profile's folder in it
+profile='' dry=no memory='' only='' own='' out=$PWD/results/ # the profile's folder in it
 options=()   # for the programs
 submitted=() # ids of jobs that this call has submitted
 upstream=()  # ids that the figures wait for
@@ -175,19 +178,24 @@ experiments() {
 
 # ---------------------------------------------------------------- what is there
 
+call_of() { # call_of EXPERIMENT: $call, the command that runs it with the options given
+    call=("$bin/${1%%-*}" "${tree}experiments/$1/$profile.conf")
+    [ -z "$own" ] || call=("$bin/orw" run "$own")
+    call+=(${options[@]+"${options[@]}"})
+}
+
 # ask EXPERIMENT ARGUMENT...: the program's answer, its status in $answered: 0, or 3 for what is not complete. Anything else, or an error
 # without a word, ends us: nothing is planned on a guess.
 ask() {
-    local experiment=$1 call=("$bin/${1%%-*}" "${tree}experiments/$1/$profile.conf")
-    [ -z "$own" ] || call=("$bin/orw" run "$own")
+    local experiment=$1 call why
+    call_of "$1"
     shift
     answered=0
-    answer=$("${call[@]}" ${options[@]+"${options[@]}"} "$@" 2> "$scratch/error" < /dev/null) ||
-        answered=$?
-    case $answered:$* in
-        0:* | 3:*--complete) ;;
-        *) die "$experiment: $(sed 's/^orw: error: //' "$scratch/error" | grep -m 1 . || echo "no answer to '$*', status $answered")" ;;
-    esac
+    answer=$("${call[@]}" "$@" 2> "$scratch/error" < /dev/null) || answered=$?
+    case $answered:$* in 0:* | 3:*--complete) return 0 ;; esac
+    why=$(grep -m 1 '^orw: error: ' "$scratch/error" || grep -m 1 . "$scratch/error" || echo "no answer to '$*', status $answered")
+    [[ $why != *data/fetch* || $* != *--complete ]] || refuse_downloads
+    die "$experiment: ${why#orw: error: }"
 }
 
 complete() { # complete EXPERIMENT ARGUMENT...
@@ -260,12 +268,14 @@ purpose_of() { # purpose_of EXPERIMENT, whose configuration is in $answer
 submit() {
     local name=orw-$profile-$1 comment=$2 after=$3 ranks=$4 array='' words=(sbatch --parsable) word
     shift 4
+    tell_cost
     words+=("--job-name=$name" "--comment=$comment" "--chdir=$PWD" --requeue --open-mode=append --cpus-per-task=1)
     words+=("--ntasks=$ranks" "--time=$ORW_TIME" "--signal=B:USR1@$ORW_WARNING" --export=ALL)
     [ -z "$after" ] || words+=("--dependency=$after" --kill-on-invalid-dep=yes)
     [ -z "$ORW_PARTITION" ] || words+=("--partition=$ORW_PARTITION")
     [ -z "$ORW_ACCOUNT" ] || words+=("--account=$ORW_ACCOUNT")
     [ -z "$ORW_RANKS_PER_NODE" ] || words+=("--ntasks-per-node=$((ORW_RANKS_PER_NODE < ranks ? ORW_RANKS_PER_NODE : ranks))")
+    [ -z "${memory:-}" ] || words+=("--mem-per-cpu=${memory}M")
     # shellcheck disable=SC2206
     [ -z "$ORW_SBATCH" ] || words+=($ORW_SBATCH)
     [[ $ORW_SBATCH != *--comment* ]] || words+=("--comment=$comment") # the last one counts
@@ -322,19 +332,11 @@ ranks_of() { # of the experiment whose configuration is in $answer
     [ "$ranks" -le "${cpus:-$ranks}" ] || die "$experiment: found $ranks ranks, expected at most the partition's $cpus CPUs: the job would wait for ever (--ranks)"
 }
 
-# CPUs of the largest partition that a job may go to. Nothing where that is not known, as where sbatch is told the partition by other means.
-partition_size() {
-    uses_slurm && [[ " $ORW_SBATCH" != *' -p'* && $ORW_SBATCH != *--partition* ]] || return 0
-    local named=${ORW_PARTITION:-${SBATCH_PARTITION:-}}
-    { slurm sinfo --noheader --summarize ${named:+"--partition=$named"} --format='%P %C' 2> /dev/null || true; } |
-        awk -F '[ /]' -v named="$named" '(named != "" || $1 ~ /\*$/) && $5 + 0 > most { most = $5 + 0 } END { if (most) print most }'
-}
-
 submit_experiment() {
     local experiment=$1 driver=${1%%-*} config=${tree}experiments/$1/$profile.conf answer answered purpose ranks models runs settings plan
+    local memory=${megabytes[$1]:-}
     [ -z "$own" ] || driver=orw config=$own
     ask "$experiment" --print-config
-    [ -n "$answer" ] || die "$experiment: no answer to --print-config, expected its configuration"
     ranks_of
     purpose_of "$experiment"
     ask "$experiment" --runs
@@ -390,6 +392,7 @@ submit_runs() { # submit_runs EXPERIMENT CONFIG MODELS RUNS
     [ "$count" -gt 0 ] || return 0
     keep_plan "$experiment.runs" "${todo[@]}"
     if [ $dry = yes ]; then
+        tell_cost
         printf '# %s:\n' "$plan"
         printf '#   %s\n' "${todo[@]}"
     fi
@@ -442,13 +445,14 @@ parse_arguments "$@"
 check
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
+out=$(realpath -m "$out")
+find_cost
 if [ $dry = no ]; then
     mkdir -p "$out/jobs" 2> "$scratch/error" || die "$out: $(head -n 1 "$scratch/error"), expected a folder that can be written"
     [ -w "$out/jobs" ] || die "$out/jobs: not writable, expected a folder that can be written"
     exec 9> "$out/jobs/.lock"
     flock --nonblock 9 || [ $? -ne 1 ] || die "$out: another submit.sh is at work there" # else: a file system without locks
 fi
-out=$(realpath -m "$out")
 tell_jobs
 read_queue
 for experiment in $(experiments); do

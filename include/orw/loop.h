@@ -57,7 +57,7 @@ orw_status orw_evaluate(const orw_finetune_setup *setup, float *values, orw_eval
                         const char *samples_path);
 /* The same for v_ref, as a run of its own without any round: run.h5, samples/final.h5, policy.h5. Its one row,
  * row[orw_evaluation_width(setup->rewards, setup->observer)], is what every run's evaluation before its first round
- * would give. Collective. */
+ * would give. Like a run, it ends with ORW_STOPPED at a signal, and goes on when it is called again. Collective. */
 orw_status orw_evaluate_reference(const orw_finetune_setup *setup, double *row);
 
 #ifdef __cplusplus

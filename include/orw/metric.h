@@ -24,6 +24,8 @@ int orw_tilt(const float *reward, int count, double mean, double *weight, double
 /* Mean over elements of the unbiased variance across the batch: half the mean squared distance of a pair, per element.
  */
 double orw_pairwise_variance(const float *x, int count, size_t D);
+/* `total` plus the variances of the D columns, in their order; count >= 2. */
+double orw_variances_add(double total, const float *x, int count, size_t D);
 /* Mean over all pairs of different samples of their distance, the root of the mean squared difference of their
  * elements. Unlike the variance it is no sum over elements: few very different samples among many equal ones count
  * less. 0 for one sample. */

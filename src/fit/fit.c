@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "initial_model.h"
-#include "orw/fit.h"
+#include "orw/private/cost.h"
 
 /* The values are written for record(). */
 #define METRICS(_)                                                                                                     \
@@ -158,8 +158,9 @@ static orw_status run(const orw_fit *fit, const orw_fit_recipe *recipe, float *v
     return status;
 }
 
-/* With place->foresees everything but the fit itself, and *foreseen is the network without its values. */
-static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_network **foreseen) {
+/* With `untrained` everything but the fit itself. It gets the network: where the place foresees without values, else,
+ * for its cost, with the initial ones. */
+static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_model *untrained) {
     orw_fit fit = *asked;
     orw_dictionary *description = NULL;
     orw_network *network = NULL;
@@ -180,12 +181,17 @@ static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_n
     fit.network = network;
     *recipe->field = (orw_field){network, values};
     if (recipe->check) ORW_TRY(status, recipe->check(recipe->context), done);
-    if (fit.place->foresees) {
-        *foreseen = network;
-        network = NULL;
-    } else {
+    if (!untrained) {
         status = run(&fit, recipe, values);
+        goto done;
     }
+    if (orw_costing) {
+        ORW_TRY(status, orw_cost_add_fit(&fit, values), done);
+        untrained->values = values;
+        values = NULL;
+    }
+    untrained->network = network;
+    network = NULL;
 done:
     free(values);
     orw_network_destroy(&network);
@@ -196,7 +202,7 @@ done:
 /* Errors of a description name its keys, "groups"; the place says whose they are. Of a U-Net the user set
  * "model.groups". */
 static orw_status foresee(const orw_fit *fit, const orw_fit_recipe *recipe, orw_model *model) {
-    const orw_status status = make(fit, recipe, &model->network);
+    const orw_status status = make(fit, recipe, model);
     if (status != ORW_ERR_INPUT) return status;
     char reason[1024];
     if (strcmp(fit->section, "pretrain") == 0)
@@ -219,6 +225,7 @@ orw_status orw_fit_or_load(const orw_fit *fit, const orw_fit_recipe *recipe, orw
         orw_network_round(model->network, fit->precision);
         return ORW_OK;
     }
+    if (orw_costing) return foresee(fit, recipe, model);
     ORW_CALL(orw_place_path(fit->place, "model.h5", path, sizeof path));
     ORW_CALL(orw_place_inspect(fit->place, "model.h5", &state));
     if (state != ORW_PLACE_COMPLETE) ORW_CALL(orw_comm_agree(comm, make(fit, recipe, NULL)));

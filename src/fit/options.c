@@ -131,6 +131,13 @@ const orw_option orw_finetune_options[] = {
      "the velocity distance is the mean over t from here to 1. A diffusion model's velocity magnifies an error of its "
      "network by 1 / t, so that times near 0 would decide it",
      ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+    {"parallel.piece", ORW_INT, "samples", "0", 0, 1e7, NULL,
+     "samples that are drawn, scored or measured at a time; a signal is heeded between pieces, and the memory of "
+     "sampling goes by them. 0: the largest power of two with 32,768 numbers at most, 8 images of 32 x 32 x 3",
+     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+    {"checkpoint.seconds", ORW_REAL, "s", "300", 0, 1e9, NULL,
+     "fine-tuning also writes a checkpoint when the last one is so old, in the middle of a round or an evaluation too",
+     ORW_STAGE_LATER ORW_INCIDENTAL},
     {"samples.every", ORW_INT, "rounds", "20", 0, 1e9, NULL,
      "interval for saving training samples; 0: save only the final evaluation's samples", ORW_STAGE_FINETUNE},
     {"policies.every", ORW_INT, "rounds", "0", 0, 1e9, NULL,

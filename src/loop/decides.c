@@ -1,4 +1,5 @@
 /* decides.c - which keys decide how a run ends and how it is judged. Runs that differ in one are not compared. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "finetune.h"
@@ -20,6 +21,12 @@ bool orw_asks_for(const orw_config *config, const char *key) {
     const orw_option *ours = orw_finetune_options;
     while (ours->key && ours != orw_config_option(config, key)) ours++;
     return ours->key && strcmp(orw_config_raw(config, key), ours->preset) != 0;
+}
+
+double orw_number_of(const orw_config *config, const char *key) {
+    const orw_option *ours = orw_finetune_options;
+    while (strcmp(ours->key, key) != 0) ours++;
+    return strtod(orw_config_option(config, key) == ours ? orw_config_raw(config, key) : ours->preset, NULL);
 }
 
 bool orw_key_decides_run(const orw_config *config, const char *key) {

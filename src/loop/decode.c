@@ -6,6 +6,7 @@
 
 #include "finetune.h"
 #include "orw/latent.h"
+#include "orw/local.h"
 
 static orw_decoder decoder_of(const orw_finetune_setup *setup) {
     if (!setup->decoder) return orw_network_autoencoder(setup->network, NULL);
@@ -22,28 +23,35 @@ size_t orw_image_size(const orw_finetune_setup *setup) {
     return orw_image_shape(setup, &height, &width, &channels);
 }
 
+bool orw_is_decoded(const orw_finetune_setup *setup) {
+    return decoder_of(setup).network || orw_network_columns(setup->network);
+}
+
 orw_status orw_decode_samples(const orw_finetune_setup *setup, orw_tape *tape, int count, const float *x,
                               float **images) {
-    const orw_decoder decoder = decoder_of(setup);
-    if (!decoder.network && !orw_network_columns(setup->network)) return ORW_OK;
+    if (!orw_is_decoded(setup)) return ORW_OK;
     if (!*images) *images = malloc(((size_t)count * orw_image_size(setup) + 1) * sizeof **images);
     if (!*images)
         return orw_error(ORW_ERR_SYSTEM, "no memory for %d images of %zu numbers", count, orw_image_size(setup));
-    return orw_decode(decoder, setup->network, tape, count, x, *images);
+    return orw_decode(decoder_of(setup), setup->network, tape, count, x, *images);
 }
 
-orw_batch orw_batch_as_images(const orw_finetune_setup *setup, const orw_batch *batch, float *images) {
-    orw_batch view = *batch;
-    if (!images) return view;
-    view.x1 = images;
-    view.D = orw_image_size(setup);
+orw_batch orw_batch_as_images(const orw_sample_set *set) {
+    orw_batch view = *set->batch;
+    if (!set->images) return view;
+    view.x1 = set->images;
+    view.D = orw_image_size(set->setup);
     return view;
 }
 
-/* Beside a decoder of its own file, latents are measured: the images of a batch may not fit into one rank. Of a
+/* Beside a decoder of its own file, latents are measured: the images of a batch may not fit into one node. Of a
  * table, whose columns have different units, the standardised rows are. */
-orw_batch orw_batch_as_measured(const orw_finetune_setup *setup, const orw_batch *batch, float *images) {
-    return orw_batch_as_images(setup, batch, setup->decoder || orw_network_columns(setup->network) ? NULL : images);
+static bool measures_images(const orw_sample_set *set) {
+    return set->decoded && !orw_network_columns(set->setup->network);
+}
+
+orw_batch orw_batch_as_measured(const orw_sample_set *set) {
+    return measures_images(set) ? orw_batch_as_images(set) : *set->batch;
 }
 
 orw_status orw_store_samples(const orw_finetune_setup *setup, const orw_batch *images, const orw_samples_list *lists,
@@ -69,11 +77,30 @@ static bool measures_pixels(const orw_finetune_setup *setup) {
     return !setup->decoder && height * width > 1;
 }
 
-orw_status orw_gather_measured(const orw_finetune_setup *setup, const orw_batch *measured, float *all, double *spread) {
-    const size_t count = (size_t)measured->plan.batch * measured->D;
-    ORW_CALL(orw_gather(setup->place->comm, &measured->plan, (int)measured->D, measured->x1, all));
-    if (measures_pixels(setup)) orw_round_pixels(count, all);
-    *spread = orw_pairwise_variance(all, orw_batch_keep_present(measured, measured->D, all), measured->D);
+void orw_copy_measured(const orw_sample_set *set, size_t first, size_t width, float *out) {
+    const orw_batch *batch = set->batch;
+    const size_t D = orw_batch_as_measured(set).D;
+    const float *rows = orw_pool_rows(measures_images(set) ? set->decoded : set->x1);
+    float *at = out;
+    for (int i = 0; i < batch->plan.batch; i++)
+        if (!batch->left_out[i]) at = mempcpy(at, rows + (size_t)i * D + first, width * sizeof *at);
+    if (measures_pixels(set->setup)) orw_round_pixels((size_t)(at - out), out);
+}
+
+/* Some columns at a time: the rows are the node's, and no rank has room for a copy. */
+orw_status orw_measure_spread(const orw_sample_set *set, double *spread) {
+    enum { COLUMNS = 64 };
+    const size_t D = orw_batch_as_measured(set).D;
+    const int count = orw_batch_present(set->batch);
+    double total = 0;
+    ORW_LOCAL(orw_free) float *some = malloc((size_t)count * COLUMNS * sizeof *some);
+    if (!some) return orw_error(ORW_ERR_SYSTEM, "no memory to compare %d samples", count);
+    for (size_t first = 0; first < D && count > 1; first += COLUMNS) {
+        const size_t width = D - first < COLUMNS ? D - first : COLUMNS;
+        orw_copy_measured(set, first, width, some);
+        total = orw_variances_add(total, some, count, width);
+    }
+    *spread = total / (double)D;
     return ORW_OK;
 }
 

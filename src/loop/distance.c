@@ -5,27 +5,41 @@
 
 #include "finetune.h"
 #include "orw/diffusion.h"
+#include "orw/local.h"
 
-/* d_i = mean over elements of (v - v_ref)^2 at one point of the path to each sample of one shard. */
-static orw_status shard_distance(const orw_field *field, const orw_field *reference, double guidance, orw_tape *tape,
-                                 uint64_t seed, float from, const orw_batch *batch, int i, float *work, float *d) {
-    int count = batch->plan.per_shard;
-    size_t D = batch->D, n = (size_t)count * D;
-    float *xt = work, *u = work + n, *v_field = work + 2 * n, *t = work + 3 * n;
+typedef struct measuring {
+    const orw_sample_set *set;
+    orw_field reference;
+    const orw_solver *solver;
+    double guidance;
+    uint64_t seed;
+    float from; /* evaluate.time_from */
+} measuring;
+
+/* d_i = mean over elements of (v - v_ref)^2 at one point of the path to each sample. */
+static orw_status on_path(void *context, int first, int count) {
+    const measuring *self = context;
+    const orw_batch *batch = self->set->batch;
+    const orw_field *field = self->set->policy;
+    orw_tape *tape = self->set->tape;
+    const int i = first - batch->start, *conditions = orw_batch_conditions(batch, i);
+    const size_t D = batch->D, n = (size_t)count * D;
+    ORW_LOCAL(orw_free) float *xt = malloc((3 * n + (size_t)count) * sizeof *xt);
+    if (!xt) return orw_error(ORW_ERR_SYSTEM, "no memory to evaluate %d samples", count);
+    float *u = xt + n, *v_field = xt + 2 * n, *t = xt + 3 * n;
     for (int j = 0; j < count; j++) {
-        orw_stream stream = orw_stream_open(seed, ORW_PURPOSE_DISTANCE, 0, (uint32_t)(batch->start + i + j));
+        orw_stream stream = orw_stream_open(self->seed, ORW_PURPOSE_DISTANCE, 0, (uint32_t)(first + j));
         size_t at = (size_t)j * D;
         orw_path_noise(NULL, &stream, D, &t[j], xt + at);
-        t[j] = fmaxf(from + (1 - from) * t[j], (float)orw_diffusion_earliest(field->network));
+        t[j] = fmaxf(self->from + (1 - self->from) * t[j], (float)orw_diffusion_earliest(field->network));
         orw_path_between(D, t[j], xt + at, batch->x1 + (size_t)i * D + at, xt + at, u + at);
     }
-    const int *conditions = orw_batch_conditions(batch, i);
     orw_tape_begin(tape, false);
-    orw_tensor *v = orw_field_guided(field, guidance, tape, NULL, count, t, xt, conditions);
+    orw_tensor *v = orw_field_guided(field, self->guidance, tape, NULL, count, t, xt, conditions);
     ORW_CALL(orw_tape_status(tape));
     for (size_t k = 0; k < n; k++) v_field[k] = v->data[k];
     orw_tape_begin(tape, false);
-    v = orw_field_guided(reference, guidance, tape, NULL, count, t, xt, conditions);
+    v = orw_field_guided(&self->reference, self->guidance, tape, NULL, count, t, xt, conditions);
     ORW_CALL(orw_tape_status(tape));
     for (int j = 0; j < count; j++) {
         double sum = 0;
@@ -33,52 +47,41 @@ static orw_status shard_distance(const orw_field *field, const orw_field *refere
             double difference = (double)v_field[k] - v->data[k];
             sum += difference * difference;
         }
-        d[j] = (float)(sum / (double)D);
+        orw_ledger_row(self->set, ORW_ROW_DISTANCE + 1)[first + j] = (float)(sum / (double)D);
     }
     return ORW_OK;
 }
 
 /* Distances on the policy's own ODE paths, from the noise that its evaluation samples were drawn from. */
-static orw_status shard_trajectory(const orw_field *field, const orw_field *reference, orw_tape *tape,
-                                   const orw_solver *solver, uint64_t seed, const orw_batch *batch, int i, float *x0,
-                                   double *work, float *d) {
-    int count = batch->plan.per_shard;
-    orw_stream *stream = malloc((size_t)count * sizeof *stream);
-    if (!stream) return orw_error(ORW_ERR_SYSTEM, "no memory to follow %d samples", count);
-    orw_draw_noise(batch, seed, ORW_PURPOSE_EVALUATE, 0, i, stream, x0);
-    free(stream);
-    ORW_CALL(orw_trajectory_distance(field, reference, tape, solver, count, x0, orw_batch_conditions(batch, i), work));
-    for (int j = 0; j < count; j++) d[j] = (float)work[j];
+static orw_status on_trajectory(void *context, int first, int count) {
+    const measuring *self = context;
+    const orw_sample_set *set = self->set;
+    const orw_batch *batch = set->batch;
+    ORW_LOCAL(orw_free) orw_stream *stream = malloc((size_t)count * sizeof *stream);
+    ORW_LOCAL(orw_free) float *x0 = malloc((size_t)count * batch->D * sizeof *x0);
+    ORW_LOCAL(orw_free) double *each = malloc((size_t)count * sizeof *each);
+    if (!stream || !x0 || !each) return orw_error(ORW_ERR_SYSTEM, "no memory to follow %d samples", count);
+    orw_draw_noise(self->seed, ORW_PURPOSE_EVALUATE, 0, first, count, batch->D, stream, x0);
+    ORW_CALL(orw_trajectory_distance(set->policy, &self->reference, set->tape, self->solver, count, x0,
+                                     orw_batch_conditions(batch, first - batch->start), each));
+    for (int j = 0; j < count; j++) orw_ledger_row(set, ORW_ROW_TRAJECTORY + 1)[first + j] = (float)each[j];
     return ORW_OK;
 }
 
-orw_status orw_velocity_distance(const orw_finetune_setup *setup, orw_tape *tape, float *values, uint64_t seed,
-                                 const orw_solver *solver, const orw_batch *batch, double *distance) {
-    const orw_comm *comm = setup->place->comm;
-    const double guidance = orw_config_real(setup->place->config, "solver.guidance");
+orw_status orw_velocity_distance(const orw_sample_set *set, uint64_t seed, const orw_solver *solver, double *distance) {
+    const orw_finetune_setup *setup = set->setup;
     const orw_config *config = setup->place->config;
-    const float from =
-        orw_asks_for(config, "evaluate.time_from") ? (float)orw_config_real(config, "evaluate.time_from") : 0;
-    const orw_field field = {setup->network, values}, reference = {setup->network, setup->reference};
-    size_t count = (size_t)batch->plan.per_shard, n = count * batch->D;
-    float *work = malloc((3 * n + count) * sizeof *work);
-    double *each = malloc(count * sizeof *each);
-    float *local = malloc(((size_t)batch->local + 1) * sizeof *local);
-    float *global = malloc((size_t)batch->plan.batch * sizeof *global);
-    orw_status status = work && each && local && global
-                            ? ORW_OK
-                            : orw_error(ORW_ERR_SYSTEM, "no memory to evaluate %d samples", batch->local);
-    for (int i = 0; i < batch->local && status == ORW_OK; i += batch->plan.per_shard)
-        status = solver ? shard_trajectory(&field, &reference, tape, solver, seed, batch, i, work, each, local + i)
-                        : shard_distance(&field, &reference, guidance, tape, seed, from, batch, i, work, local + i);
-    status = orw_comm_agree(comm, status);
-    if (status == ORW_OK) status = orw_gather(comm, &batch->plan, 1, local, global);
-    const int present = status == ORW_OK ? orw_batch_keep_present(batch, 1, global) : 0;
+    const orw_batch *batch = set->batch;
+    const int row = solver ? ORW_ROW_TRAJECTORY : ORW_ROW_DISTANCE, present = orw_batch_present(batch);
+    measuring self = {.set = set,
+                      .reference = {setup->network, setup->reference},
+                      .solver = solver,
+                      .guidance = orw_config_real(config, "solver.guidance"),
+                      .seed = seed,
+                      .from = (float)orw_number_of(config, "evaluate.time_from")};
+    ORW_CALL(orw_fill_row(set, row, solver ? "trajectories" : "distance", solver ? on_trajectory : on_path, &self));
     *distance = 0;
-    for (int i = 0; i < present; i++) *distance += global[i] / present;
-    free(global);
-    free(local);
-    free(each);
-    free(work);
-    return status;
+    for (int i = 0; i < batch->plan.batch; i++)
+        if (!batch->left_out[i]) *distance += orw_ledger_row(set, row + 1)[i] / present;
+    return ORW_OK;
 }

@@ -6,6 +6,8 @@
 #include <string.h>
 
 #include "finetune.h"
+#include "orw/local.h"
+#include "orw/private/cost.h"
 
 /* The columns of every experiment; the values are written for orw_evaluate. */
 #define EVALUATION(_)                                                                                                  \
@@ -50,36 +52,38 @@ orw_status orw_evaluation_columns(const orw_rewards *rewards, const orw_observer
 }
 
 /* What the samples of the whole batch show, but for those that are left out: their spread, and the observer's row. */
-static orw_status observe(const orw_finetune_setup *setup, orw_tape *tape, const orw_batch *batch, double *spread,
-                          double *row) {
-    const orw_comm *comm = setup->place->comm;
-    const orw_observer *observer = setup->observer;
-    float *all = malloc((size_t)batch->plan.batch * batch->D * sizeof *all);
-    orw_status status = all ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to look at %d samples", batch->plan.batch);
-    status = orw_comm_agree(comm, status);
-    if (status == ORW_OK) status = orw_gather_measured(setup, batch, all, spread);
-    if (status == ORW_OK && observer)
-        status = orw_comm_agree(comm, observer->measure(observer->context, comm, tape, batch, all, row));
-    free(all);
-    return status;
+static orw_status observe(const orw_sample_set *set, double *spread, double *row) {
+    const orw_comm *comm = set->setup->place->comm;
+    const orw_observer *observer = set->setup->observer;
+    const orw_batch batch = orw_batch_as_measured(set);
+    ORW_CALL(orw_comm_agree(comm, orw_measure_spread(set, spread)));
+    if (!observer) return ORW_OK;
+    ORW_LOCAL(orw_free) float *all = malloc((size_t)batch.plan.batch * batch.D * sizeof *all);
+    ORW_CALL(orw_comm_agree(
+        comm, all ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to look at %d samples", batch.plan.batch)));
+    orw_copy_measured(set, 0, batch.D, all);
+    return orw_comm_agree(comm, observer->measure(observer->context, comm, set->tape, &batch, all, row));
 }
 
-static bool follows_trajectories(const orw_config *config, int round) {
+bool orw_follows_trajectories(const orw_config *config, int round) {
     if (!orw_config_bool(config, "evaluate.trajectory")) return false;
     return round % orw_config_int(config, "evaluate.trajectory_every") == 0 ||
            round == orw_config_int(config, "finetune.rounds");
 }
 
-/* row[orw_evaluation_width] of samples that are drawn and scored. */
-static orw_status measure(const orw_finetune_setup *setup, orw_tape *tape, float *values, orw_evaluation_clock clock,
-                          uint64_t seed, const orw_solver *solver, const orw_batch *batch, float *images, double *row) {
-    const orw_batch measured = orw_batch_as_measured(setup, batch, images);
+/* row[orw_evaluation_width] of samples that are drawn and scored. The observer comes last: it cannot be interrupted,
+ * and so is not repeated. */
+static orw_status measure(const orw_evaluation *self, uint64_t seed, const orw_solver *solver, double *row) {
+    const orw_sample_set *set = &self->samples;
+    const orw_finetune_setup *setup = set->setup;
+    const orw_batch *batch = set->batch;
+    const orw_evaluation_clock clock = self->clock;
     orw_summary reward;
     double spread = 0, distance = 0, trajectory = NAN;
-    ORW_CALL(observe(setup, tape, &measured, &spread, row + ORW_EVALUATION_COMMON));
-    ORW_CALL(orw_velocity_distance(setup, tape, values, seed, NULL, batch, &distance));
-    if (follows_trajectories(setup->place->config, (int)clock.round))
-        ORW_CALL(orw_velocity_distance(setup, tape, values, seed, solver, batch, &trajectory));
+    ORW_CALL(orw_velocity_distance(set, seed, NULL, &distance));
+    if (orw_follows_trajectories(setup->place->config, (int)clock.round))
+        ORW_CALL(orw_velocity_distance(set, seed, solver, &trajectory));
+    ORW_CALL(observe(set, &spread, row + ORW_EVALUATION_COMMON));
     ORW_CALL(orw_summarise_rewards(batch, &reward));
     const double found[] = {EVALUATION(ORW_VALUE)};
     memcpy(row, found, sizeof found);
@@ -87,42 +91,64 @@ static orw_status measure(const orw_finetune_setup *setup, orw_tape *tape, float
     return ORW_OK;
 }
 
+orw_status orw_evaluation_open(const orw_finetune_setup *setup, orw_pace *pace, orw_tape *tape, float *values,
+                               orw_evaluation_clock clock, orw_evaluation *evaluation) {
+    *evaluation = (orw_evaluation){.policy = {setup->network, values}, .clock = clock};
+    orw_pace_begin(pace, "evaluation after round", (int64_t)clock.round);
+    ORW_CALL(orw_sample_set_open(setup, pace, tape, orw_config_int(setup->place->config, "evaluate.count"),
+                                 setup->rewards->count, 0, &evaluation->samples));
+    orw_sample_set_begin(&evaluation->samples, &evaluation->policy, ORW_PURPOSE_EVALUATE, (int)clock.round);
+    return ORW_OK;
+}
+
+orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, const char *samples_path) {
+    orw_sample_set *set = &evaluation->samples;
+    const orw_finetune_setup *setup = set->setup;
+    const uint64_t seed = (uint64_t)orw_config_int(setup->place->config, "evaluate.seed");
+    orw_solver solver;
+    ORW_CALL(orw_solver_from_config(setup->place->config, &solver));
+    const orw_sampler sampler = orw_sampler_ode(&solver); /* however the training samples are drawn */
+    ORW_LOCAL(orw_free)
+    double *row = calloc((size_t)orw_evaluation_width(setup->rewards, setup->observer), sizeof *row);
+    ORW_CALL(
+        orw_comm_agree(setup->place->comm, row ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for an evaluation")));
+    ORW_CALL(orw_draw_samples(set, &sampler, seed, false));
+    ORW_CALL(orw_score_samples(set, seed));
+    ORW_CALL(measure(evaluation, seed, &solver, row));
+    row[SUSPECT] = orw_is_suspect(setup->rewards, table, row);
+    ORW_CALL(orw_table_append(table, row));
+    const orw_batch decoded = orw_batch_as_images(set);
+    return samples_path ? orw_part_samples(setup, &decoded, NULL, samples_path) : ORW_OK;
+}
+
+/* Of an evaluation that is a result by itself. */
+static orw_status save_samples(void *set, bool stop) {
+    const orw_place *place = ((const orw_sample_set *)set)->setup->place;
+    ORW_CALL(orw_partial_save(set));
+    if (!stop) return ORW_OK;
+    orw_log("%s: stopped by a signal; the same command goes on there", place->directory);
+    return orw_error(ORW_STOPPED, "stopped by a signal");
+}
+
+static orw_status evaluate(const orw_finetune_setup *setup, float *values, orw_evaluation_clock clock, orw_table *table,
+                           const char *samples_path, bool may_stop) {
+    orw_pace pace = orw_pace_of(setup->place);
+    orw_evaluation evaluation;
+    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
+    ORW_CALL(orw_comm_agree(setup->place->comm, orw_tape_create(&tape)));
+    pace.save = may_stop ? save_samples : NULL;
+    pace.context = &evaluation.samples;
+    orw_status status = orw_evaluation_open(setup, &pace, tape, values, clock, &evaluation);
+    if (status == ORW_OK && may_stop) status = orw_partial_load(&evaluation.samples);
+    if (status == ORW_OK) status = orw_evaluation_run(&evaluation, table, samples_path);
+    if (status != ORW_STOPPED && may_stop) orw_partial_remove(setup->place);
+    orw_sample_set_close(&evaluation.samples);
+    return status;
+}
+
 orw_status orw_evaluate(const orw_finetune_setup *setup, float *values, orw_evaluation_clock clock, orw_table *table,
                         const char *samples_path) {
-    const orw_config *config = setup->place->config;
-    const orw_comm *comm = setup->place->comm;
-    uint64_t seed = (uint64_t)orw_config_int(config, "evaluate.seed");
-    const orw_field policy = {setup->network, values};
-    double *row = NULL;
-    float *images = NULL;
-    orw_plan plan;
-    orw_solver solver;
-    orw_batch *batch = NULL;
-    orw_tape *tape = NULL;
-    orw_status status;
-    ORW_CALL(orw_solver_from_config(config, &solver));
-    const orw_sampler sampler = orw_sampler_ode(&solver); /* however the training samples are drawn */
-    ORW_TRY(status,
-            orw_finetune_batch(setup, orw_config_int(config, "evaluate.count"), setup->rewards->count, &plan, &batch),
-            done);
-    batch->round = (int)clock.round; /* for messages */
-    ORW_TRY(status, orw_tape_create(&tape), done);
-    row = calloc((size_t)orw_evaluation_width(setup->rewards, setup->observer), sizeof *row);
-    status = row ? orw_draw_samples(&policy, &sampler, tape, seed, ORW_PURPOSE_EVALUATE, 0, batch, NULL)
-                 : orw_error(ORW_ERR_SYSTEM, "no memory for an evaluation");
-    ORW_TRY(status, orw_comm_agree(comm, status), done);
-    ORW_TRY(status, orw_score_samples(setup, tape, seed, batch, &images), done);
-    ORW_TRY(status, measure(setup, tape, values, clock, seed, &solver, batch, images, row), done);
-    row[SUSPECT] = orw_is_suspect(setup->rewards, table, row);
-    ORW_TRY(status, orw_table_append(table, row), done);
-    const orw_batch decoded = orw_batch_as_images(setup, batch, images);
-    if (samples_path) status = orw_part_samples(setup, &decoded, NULL, samples_path);
-done:
-    free(images);
-    free(row);
-    orw_tape_destroy(&tape);
-    orw_batch_destroy(&batch);
-    return status;
+    return evaluate(setup, values, clock, table, samples_path, false);
 }
 
 static orw_status evaluate_reference(const orw_finetune_setup *setup, const char *path) {
@@ -140,7 +166,7 @@ static orw_status evaluate_reference(const orw_finetune_setup *setup, const char
                  conditions);
     if (status == ORW_OK) status = orw_table_create("evaluation", columns, &table);
     if (status == ORW_OK)
-        status = orw_evaluate(setup, setup->reference, (orw_evaluation_clock){0, 0, 0}, table, samples);
+        status = evaluate(setup, setup->reference, (orw_evaluation_clock){0, 0, 0}, table, samples, true);
     if (status == ORW_OK && orw_comm_rank(place->comm) == 0)
         status = orw_run_file_make(path, place->about, place->config, 1, (const orw_table *const[]){table});
     orw_table_destroy(&table);
@@ -172,6 +198,7 @@ orw_status orw_evaluate_reference(const orw_finetune_setup *setup, double *row) 
     const orw_place *place = setup->place;
     char path[ORW_PATH];
     orw_place_state found;
+    if (orw_costing) return orw_cost_add_run(setup, true);
     ORW_CALL(orw_place_inspect(place, "policy.h5", &found));
     ORW_CALL(orw_place_path(place, "run.h5", path, sizeof path));
     if (found != ORW_PLACE_COMPLETE) ORW_CALL(evaluate_reference(setup, path));

@@ -4,23 +4,36 @@
 #include <string.h>
 
 #include "finetune.h"
+#include "orw/private/cost.h"
+
+/* At fresh t and x0 each. */
+static orw_status make_updates(orw_finetune_state *state) {
+    const int first = (int)state->sums.updates, all = state->updates_per_round;
+    const double began = orw_seconds();
+    while (state->sums.updates < all) {
+        ORW_CALL(orw_finetune_update(state));
+        if (state->sums.updates == all) break;
+        orw_pace_tell(&state->pace, "update", began, first, (int)state->sums.updates, all);
+        ORW_CALL(orw_pace_pause(&state->pace));
+    }
+    return ORW_OK;
+}
 
 static orw_status one_round(orw_finetune_state *state) {
     ORW_CALL(orw_finetune_draw(state));  /* x1 ~ q_old: every rank its shards */
-    ORW_CALL(orw_finetune_score(state)); /* r(x1); where that fails the round can be made again */
+    ORW_CALL(orw_finetune_score(state)); /* r(x1) */
     ORW_CALL(orw_finetune_weigh(state)); /* w = F(r) over the global batch */
     if (state->round == 0) orw_finetune_warn_of_weights(state);
-    for (int k = 0; k < state->updates_per_round; k++) ORW_CALL(orw_finetune_update(state)); /* fresh t, x0 */
-    orw_finetune_refresh(state);                                                             /* v_old <- v */
+    ORW_CALL(make_updates(state));
+    orw_finetune_refresh(state); /* v_old <- v */
     return orw_finetune_record(state);
 }
 
-/* A signal is heeded after every round and every evaluation, since a job may have no time for another one; not before,
- * so that each call gets on. */
+/* A signal is heeded after work, never before, so that each call gets on. */
 static orw_status stop_if_asked(orw_finetune_state *state) {
     bool asked;
     ORW_CALL(orw_comm_asked(state->comm, &asked));
-    return asked ? orw_work_stop(&state->work) : ORW_OK;
+    return asked ? orw_finetune_checkpoint(state, true) : ORW_OK;
 }
 
 /* Where the run stands, if it is time and was not done before. */
@@ -57,6 +70,7 @@ static orw_status loop(orw_finetune_state *state) {
 orw_status orw_finetune(const orw_finetune_setup *setup) {
     orw_place_state found;
     orw_finetune_state state;
+    if (orw_costing) return orw_cost_add_run(setup, false);
     ORW_CALL(orw_place_inspect(setup->place, "policy.h5", &found));
     if (found == ORW_PLACE_COMPLETE) {
         orw_finetune_tell_changes(setup->place);
@@ -64,6 +78,7 @@ orw_status orw_finetune(const orw_finetune_setup *setup) {
     }
     orw_status status = orw_finetune_open(setup, &state);
     if (status == ORW_OK) status = loop(&state);
+    if (status == ORW_OK) orw_partial_remove(setup->place);
     if (status == ORW_OK) status = orw_work_finish(&state.work, "policy.h5", setup->network, state.behaviour.average);
     orw_finetune_close(&state);
     return status;

@@ -2,68 +2,59 @@
 #ifndef ORW_LOOP_FINETUNE_H
 #define ORW_LOOP_FINETUNE_H
 
-#include "orw/loop.h"
+#include "samples.h"
 
 /* ---- what the loop and the evaluation share ---- */
 
-/* Plan and batch of `count` samples for the setup's network, under its conditions, with so many scores each. */
-orw_status orw_finetune_batch(const orw_finetune_setup *setup, int count, int parts, orw_plan *plan, orw_batch **batch);
-/* The noise x[per_shard, D] that samples [i, i + per_shard) of this rank are carried from, and their streams behind it.
- */
-void orw_draw_noise(const orw_batch *batch, uint64_t seed, orw_purpose purpose, int round, int i, orw_stream *stream,
-                    float *x);
-/* batch->x1, and the batch's rollouts where it keeps them. `seed` keys the noise. To *evaluations (NULL: not counted)
- * this rank's evaluations of the policy are added, summed over samples. Not collective. */
-orw_status orw_draw_samples(const orw_field *policy, const orw_sampler *sampler, orw_tape *tape, uint64_t seed,
-                            orw_purpose purpose, int round, orw_batch *batch, int64_t *evaluations);
 /* The shape of a sample as an image, and the product of the three. */
 size_t orw_image_shape(const orw_finetune_setup *setup, int *height, int *width, int *channels);
 size_t orw_image_size(const orw_finetune_setup *setup);
+bool orw_is_decoded(const orw_finetune_setup *setup); /* false: samples are images already */
 /* (*images)[count, H*W*C] of latents x[count, D]; allocated if NULL, and the caller frees. Where samples are images
- * already it stays NULL, as the functions below expect. */
+ * already it stays NULL. */
 orw_status orw_decode_samples(const orw_finetune_setup *setup, orw_tape *tape, int count, const float *x,
                               float **images);
 /* The batch with this rank's images in place of its samples: as it is scored and stored; as it is measured. Borrowed.
  */
-orw_batch orw_batch_as_images(const orw_finetune_setup *setup, const orw_batch *batch, float *images);
-orw_batch orw_batch_as_measured(const orw_finetune_setup *setup, const orw_batch *batch, float *images);
+orw_batch orw_batch_as_images(const orw_sample_set *set);
+orw_batch orw_batch_as_measured(const orw_sample_set *set);
 /* Such a batch and its lists as a samples file. Collective. */
 orw_status orw_store_samples(const orw_finetune_setup *setup, const orw_batch *images, const orw_samples_list *lists,
                              const char *path);
 void orw_blank_left_out(const orw_batch *batch); /* this rank's samples that are left out become zeros */
-/* all[plan.batch, D]: at its front the samples that are not left out, and their pairwise variance. Pixels are rounded
- * to 8 bits, as real images are, so no variance lies beyond black and white. Collective. */
-orw_status orw_gather_measured(const orw_finetune_setup *setup, const orw_batch *measured, float *all, double *spread);
+/* Of the samples that are not left out, as they are measured: columns [first, first + width) into out[present, width];
+ * their pairwise variance. Pixels are rounded to 8 bits, as real images are, so no variance lies beyond black and
+ * white. Not collective. */
+void orw_copy_measured(const orw_sample_set *set, size_t first, size_t width, float *out);
+orw_status orw_measure_spread(const orw_sample_set *set, double *spread);
 /* finetune.clamp: an error where samples are not pixels; x[count] cut off at -1 and 1. What is not finite stays so. */
 orw_status orw_check_clamp(const orw_finetune_setup *setup);
 void orw_clamp_samples(size_t count, float *x);
-/* batch->part, batch->reward and batch->left_out, the same on every rank; *images as of orw_decode_samples. With
- * finetune.on_nan = stop the first reward that is not finite is an error; samples that are left out become zeros.
- * Collective. */
-orw_status orw_score_samples(const orw_finetune_setup *setup, orw_tape *tape, uint64_t seed, orw_batch *batch,
-                             float **images);
-/* Its first half: part and reward of `scored`, which is the batch or its pairs (relabel.c). Collective. */
-orw_status orw_score_batch(const orw_finetune_setup *setup, orw_tape *tape, const orw_batch *batch, float **images,
-                           orw_batch *scored);
-/* part[plan.batch, parts] of a batch of images on every rank; with `prompts` part[plan.batch, prompts, parts], of every
- * sample under each of them. Collective. */
-orw_status orw_score_pieces(const orw_finetune_setup *setup, orw_tape *tape, const orw_batch *images, int prompts,
-                            float *part);
+/* batch->part, batch->reward and batch->left_out, the same on every rank, and the set's images. With finetune.on_nan =
+ * stop the first reward that is not finite is an error; samples that are left out become zeros. Collective. */
+orw_status orw_score_samples(orw_sample_set *set, uint64_t seed);
+/* Its first half: part and reward of `scored`, which is the batch or its pairs (relabel.c). Its second half.
+ * Collective.
+ */
+orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored);
+orw_status orw_leave_out_unscored(orw_sample_set *set, uint64_t seed);
+/* part[plan.batch, parts] on every rank; with the set's `prompts` part[plan.batch, prompts, parts]. Collective. */
+orw_status orw_score_pieces(const orw_sample_set *set, float *part);
 /* Did the rewards give sample i no finite number, whatever it counts as? The share of such samples. */
 bool orw_is_unscored(const orw_rewards *rewards, const orw_batch *batch, int i);
 double orw_unscored_share(const orw_rewards *rewards, const orw_batch *batch);
-/* Its second half, when rewards are gathered; the weights of the batch, and what is taken out of them
+/* batch->left_out, when rewards are gathered; the weights of the batch, and what is taken out of them
  * (common_weight). Not collective. */
 orw_status orw_check_rewards(orw_batch *batch, bool skip, uint64_t seed, const orw_rewards *rewards);
 orw_status orw_weigh_samples(const orw_method *method, orw_batch *batch);
 void orw_take_common(const orw_method *method, orw_batch *batch);
-/* batch->log_ratio, the same on every rank: of v_old to v_ref at every sample, from `points` points of the path with t
- * up to `until`. To *evaluations those of this rank are added. Collective. */
-orw_status orw_estimate_log_ratio(const orw_comm *comm, const orw_field *old, float *reference, double guidance,
-                                  orw_tape *tape, uint64_t seed, int points, double until, orw_batch *batch,
-                                  int64_t *evaluations);
+/* batch->log_ratio, the same on every rank: of the set's policy to v_ref at every sample, from `points` points of the
+ * path with t up to `until`. Collective. */
+orw_status orw_estimate_log_ratio(const orw_sample_set *set, float *reference, double guidance, uint64_t seed,
+                                  int points, double until);
 /* Is this key of orw_finetune_options other than its preset? Not where a program has a key of its own of that name. */
 bool orw_asks_for(const orw_config *config, const char *key);
+double orw_number_of(const orw_config *config, const char *key); /* likewise its value, or its preset */
 bool orw_all_finite(const float *x, size_t count);
 bool orw_skips(const orw_config *config);                                       /* finetune.on_nan = skip or worst */
 bool orw_counts_as_worst(const orw_config *config);                             /* finetune.on_nan = worst */
@@ -84,8 +75,23 @@ orw_status orw_part_samples(const orw_finetune_setup *setup, const orw_batch *ba
                             const char *path);
 /* Mean over the batch of |v - v_ref|^2; with a solver on the policy's trajectories, without one (NULL) on the
  * conditional path. Collective. */
-orw_status orw_velocity_distance(const orw_finetune_setup *setup, orw_tape *tape, float *values, uint64_t seed,
-                                 const orw_solver *solver, const orw_batch *batch, double *distance);
+orw_status orw_velocity_distance(const orw_sample_set *set, uint64_t seed, const orw_solver *solver, double *distance);
+bool orw_follows_trajectories(const orw_config *config, int round); /* does this round's evaluation? */
+
+/* An evaluation under way. */
+typedef struct orw_evaluation {
+    orw_field policy;
+    orw_evaluation_clock clock;
+    orw_sample_set samples;
+} orw_evaluation;
+/* Borrows pace and tape; close `samples` after a failure too. Then as orw_evaluate. Collective. */
+orw_status orw_evaluation_open(const orw_finetune_setup *setup, orw_pace *pace, orw_tape *tape, float *values,
+                               orw_evaluation_clock clock, orw_evaluation *evaluation);
+orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, const char *samples_path);
+
+orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *sampler); /* of a round's samples */
+/* To orw_costing: a run, or the evaluation of its reference. */
+orw_status orw_cost_add_run(const orw_finetune_setup *setup, bool only_evaluated);
 
 /* ---- the run ---- */
 
@@ -149,15 +155,22 @@ typedef struct orw_finetune_state {
     orw_engine *engine;
     orw_optimiser *optimiser;
     float *muon; /* room for its step; NULL: AdamW moves everything */
-    orw_batch *batch;
+    orw_pace pace;
+    int64_t in_pieces;        /* 0: the run was begun by a version that took whole shards, and keeps its bits */
+    orw_sample_set samples;   /* of the round */
+    orw_batch *batch;         /* theirs */
+    orw_sample_set *at_work;  /* these or an evaluation's, while a checkpoint would have to hold them; else NULL */
+    bool resumes;             /* nothing has been taken up yet */
     orw_minibatch *minibatch; /* NULL: an update takes the whole batch */
     orw_batch *pairs;         /* of samples and prompts (relabel.c), or NULL */
     orw_tape *side;
     float *gradient; /* [P + ORW_REPORT_SLOTS] */
     int rounds, updates_per_round;
     int64_t round, evaluations; /* rounds made; evaluations of v to draw and to weigh, summed over samples */
-    int64_t evaluations_before; /* at the round's beginning */
-    double flow, w2, norm, left_out, loss_evaluations; /* sums over the round's updates */
+    struct {
+        int64_t updates;
+        double flow, w2, norm, left_out, loss_evaluations;
+    } sums; /* over the round's updates so far; 8 bytes each, as a checkpoint holds them */
     bool warned;
     bool told_constant[ORW_MOST_REWARDS];
     double phase[ORW_PHASES], phase_started, began;
@@ -165,10 +178,8 @@ typedef struct orw_finetune_state {
     orw_table *metrics, *evaluation, *timing; /* the work's */
     orw_column *metrics_columns, *evaluation_columns;
     uint8_t *out;     /* [plan.per_shard] */
-    float *all;       /* the round's samples of all ranks, [batch, D]; in the end as they are measured */
     float loss_scale; /* what this round's loss is computed times, so that it fits into float32: a power of two */
     float *scaled;    /* [2, plan.per_shard], a lesson's weights and factors times that */
-    float *images;    /* of this rank's latents; NULL: samples are images */
 } orw_finetune_state;
 
 orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state *state);
@@ -178,13 +189,15 @@ void orw_finetune_tell_changes(const orw_place *place);
 void orw_finetune_warn_of_settings(const orw_finetune_state *state); /* before the loop */
 void orw_finetune_warn_of_weights(const orw_finetune_state *state);  /* of the first batch */
 void orw_finetune_clock(orw_finetune_state *state, int phase);       /* time since the last call belongs to `phase` */
-/* The steps of a round (paper, Algorithm 1). Collective, but for _refresh. */
-orw_status orw_finetune_draw(orw_finetune_state *state);   /* x1 ~ q_old */
-orw_status orw_finetune_score(orw_finetune_state *state);  /* r(x1) */
-orw_status orw_finetune_weigh(orw_finetune_state *state);  /* w = F(r) over the global batch */
-orw_status orw_finetune_update(orw_finetune_state *state); /* one gradient step at fresh t and x0 */
-void orw_finetune_refresh(orw_finetune_state *state);      /* v_old <- v, or its average, when so many updates passed */
-/* finetune.relabel: its part of orw_minibatch_fits; state->pairs, where it is asked for. */
+/* The steps of a round (paper, Algorithm 1). A round that goes on takes the first three again, and finds their pieces
+ * done. Collective, but for _refresh. */
+orw_status orw_finetune_draw(orw_finetune_state *state);        /* x1 ~ q_old */
+orw_status orw_finetune_score(orw_finetune_state *state);       /* r(x1) */
+orw_status orw_finetune_weigh(orw_finetune_state *state);       /* w = F(r) over the global batch */
+orw_status orw_finetune_update(orw_finetune_state *state);      /* one gradient step at fresh t and x0 */
+int64_t orw_weigh_evaluations(const orw_finetune_state *state); /* of v, in a round, summed over samples */
+void orw_finetune_refresh(orw_finetune_state *state); /* v_old <- v, or its average, when so many updates passed */
+/* finetune.relabel: its part of orw_minibatch_fits; state->pairs, where the set has `prompts`. */
 orw_status orw_relabel_fits(const orw_method *method, const orw_plan *plan, int minibatch, int prompts);
 orw_status orw_relabel_open(orw_finetune_state *state);
 /* orw_score_samples for the pairs, and from them for the batch. Collective. */
@@ -193,10 +206,14 @@ orw_status orw_relabel_score(orw_finetune_state *state);
 orw_status orw_finetune_record(orw_finetune_state *state);
 /* One row of the evaluation table; the last one keeps its samples as final.h5. Collective. */
 orw_status orw_finetune_evaluate(orw_finetune_state *state);
-/* Scoring failed, perhaps because a reward's program ran out of memory: what is done so far is saved. Returns `why`,
+/* Scoring failed, perhaps because a reward's program ran out of memory: what is done so far is saved, but for the
+ * scores. Returns `why`,
  * its text unchanged. Collective. */
 orw_status orw_finetune_put_down(orw_finetune_state *state, orw_status why);
-/* A checkpoint when due; ORW_STOPPED, with a checkpoint, where a signal asked for it. Collective. */
-orw_status orw_finetune_save(orw_finetune_state *state);
+/* A checkpoint of an orw_finetune_state, with the samples at work; with `stop` ORW_STOPPED. Collective. */
+orw_status orw_finetune_checkpoint(void *state, bool stop);
+orw_status orw_finetune_save(orw_finetune_state *state); /* one between rounds, when it is due. Collective. */
+/* `set`, just begun, is at work from now on. The first one gets what was saved of it. Collective. */
+orw_status orw_finetune_take_up(orw_finetune_state *state, orw_sample_set *set);
 
 #endif

@@ -136,7 +136,7 @@ orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_sta
         minibatch->sample[k] = sample;
         minibatch->weight[k] = minibatch->factor[first + k] * pool->weight[entry];
         minibatch->common_weight[k] = pool->common_weight[entry];
-        memcpy(minibatch->x1 + (size_t)k * D, state->all + (size_t)sample * D, D * sizeof(float));
+        memcpy(minibatch->x1 + (size_t)k * D, orw_pool_rows(state->samples.x1) + (size_t)sample * D, D * sizeof(float));
         if (batch->conditions)
             memcpy(minibatch->conditions + (size_t)k * width,
                    conditions->values + (size_t)((pool->turn + entry) % conditions->count) * width,

@@ -13,7 +13,7 @@ void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, in
 orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch **minibatch);
 void orw_minibatch_destroy(orw_minibatch **minibatch);
 int orw_minibatch_size(const orw_minibatch *minibatch);
-/* For the next update; the same on every rank. It reads the round's samples from state->all. Not collective. */
+/* For the next update; the same on every rank. Not collective. */
 void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state);
 /* One shard's part of it, valid until the next call. */
 orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_state *state, int shard);

@@ -9,17 +9,21 @@
  * It holds for fields that generate what they are the fields of, as trained ones nearly do; no divergence is needed. t
  * is drawn from equal parts of (0, until): the integrand vanishes towards 1 for smooth q, but its noise does not. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "finetune.h"
+#include "orw/local.h"
 
 typedef struct estimate {
-    const orw_field old, reference;
+    const orw_sample_set *set;
+    orw_field old, reference;
     double guidance;
     orw_tape *tape;
     uint64_t seed;
     int points;
     double until;
-    float *t, *xt, *u, *v; /* of one shard */
+    int count;             /* samples of the piece at hand */
+    float *t, *xt, *u, *v; /* of these */
 } estimate;
 
 /* Sum over elements of (u - v)^2 - (u - w)^2, of sample j. */
@@ -29,10 +33,10 @@ static double difference(const float *u, const float *v, const float *w, size_t 
     return sum;
 }
 
-/* One point of the path per sample of the shard, t in part k of (0, until), added to ratio[per_shard]. */
+/* One point of the path per sample of the piece, t in part k of (0, until), added to ratio[count]. */
 static orw_status add_points(const estimate *self, const orw_batch *batch, int i, orw_stream *stream, int k,
                              double *ratio) {
-    const int count = batch->plan.per_shard, *conditions = orw_batch_conditions(batch, i);
+    const int count = self->count, *conditions = orw_batch_conditions(batch, i);
     const size_t D = batch->D, n = (size_t)count * D;
     for (int j = 0; j < count; j++) {
         const size_t at = (size_t)j * D;
@@ -56,47 +60,35 @@ static orw_status add_points(const estimate *self, const orw_batch *batch, int i
     return ORW_OK;
 }
 
-static orw_status estimate_shard(const estimate *self, const orw_batch *batch, int i, orw_stream *stream, double *ratio,
-                                 float *log_ratio) {
-    for (int j = 0; j < batch->plan.per_shard; j++) {
-        ratio[j] = 0;
-        stream[j] =
-            orw_stream_open(self->seed, ORW_PURPOSE_RATIO, (uint32_t)batch->round, (uint32_t)(batch->start + i + j));
-    }
-    for (int k = 0; k < self->points; k++) ORW_CALL(add_points(self, batch, i, stream, k, ratio));
-    for (int j = 0; j < batch->plan.per_shard; j++) log_ratio[j] = (float)ratio[j];
+static orw_status estimate_piece(void *context, int first, int count) {
+    estimate self = *(const estimate *)context;
+    const orw_batch *batch = self.set->batch;
+    const size_t n = (size_t)count * batch->D;
+    ORW_LOCAL(orw_free) float *work = malloc((3 * n + (size_t)count) * sizeof *work);
+    ORW_LOCAL(orw_free) orw_stream *stream = malloc((size_t)count * sizeof *stream);
+    ORW_LOCAL(orw_free) double *ratio = calloc((size_t)count, sizeof *ratio);
+    if (!work || !stream || !ratio)
+        return orw_error(ORW_ERR_SYSTEM, "no memory for the log-ratios of %d samples", count);
+    self.count = count, self.xt = work, self.u = work + n, self.v = work + 2 * n, self.t = work + 3 * n;
+    for (int j = 0; j < count; j++)
+        stream[j] = orw_stream_open(self.seed, ORW_PURPOSE_RATIO, (uint32_t)batch->round, (uint32_t)(first + j));
+    for (int k = 0; k < self.points; k++) ORW_CALL(add_points(&self, batch, first - batch->start, stream, k, ratio));
+    for (int j = 0; j < count; j++) orw_ledger_row(self.set, ORW_ROW_RATIO + 1)[first + j] = (float)ratio[j];
     return ORW_OK;
 }
 
-orw_status orw_estimate_log_ratio(const orw_comm *comm, const orw_field *old, float *reference, double guidance,
-                                  orw_tape *tape, uint64_t seed, int points, double until, orw_batch *batch,
-                                  int64_t *evaluations) {
-    const size_t count = (size_t)batch->plan.per_shard, n = count * batch->D;
-    float *work = malloc((3 * n + count + (size_t)batch->local) * sizeof *work), *local = work + 3 * n + count;
-    orw_stream *stream = malloc(count * sizeof *stream);
-    double *ratio = malloc(count * sizeof *ratio);
-    orw_status status = work && stream && ratio
-                            ? ORW_OK
-                            : orw_error(ORW_ERR_SYSTEM, "no memory for the log-ratios of %d samples", batch->local);
-    const estimate self = {.old = *old,
-                           .reference = {old->network, reference},
-                           .guidance = guidance,
-                           .tape = tape,
-                           .seed = seed,
-                           .points = points,
-                           .until = until,
-                           .t = work + 3 * n,
-                           .xt = work,
-                           .u = work + n,
-                           .v = work + 2 * n};
-    for (int i = 0; i < batch->local && status == ORW_OK; i += batch->plan.per_shard)
-        status = estimate_shard(&self, batch, i, stream, ratio, local + i);
-    status = orw_comm_agree(comm, status);
-    if (status == ORW_OK) status = orw_gather(comm, &batch->plan, 1, local, batch->log_ratio);
-    const int passes = orw_field_is_guided(old, guidance, orw_batch_conditions(batch, 0)) ? 2 : 1;
-    *evaluations += 2 * (int64_t)passes * points * batch->local;
-    free(ratio);
-    free(stream);
-    free(work);
-    return status;
+orw_status orw_estimate_log_ratio(const orw_sample_set *set, float *reference, double guidance, uint64_t seed,
+                                  int points, double until) {
+    estimate self = {.set = set,
+                     .old = *set->policy,
+                     .reference = {set->policy->network, reference},
+                     .guidance = guidance,
+                     .tape = set->tape,
+                     .seed = seed,
+                     .points = points,
+                     .until = until};
+    ORW_CALL(orw_fill_row(set, ORW_ROW_RATIO, "log-ratios", estimate_piece, &self));
+    memcpy(set->batch->log_ratio, orw_ledger_row(set, ORW_ROW_RATIO + 1),
+           (size_t)set->batch->plan.batch * sizeof(float));
+    return ORW_OK;
 }

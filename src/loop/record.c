@@ -1,4 +1,4 @@
-/* record.c - what a round leaves behind: rows of metrics and timing, samples, evaluations, policies, checkpoints. */
+/* record.c - what a round leaves behind: rows of metrics and timing, samples, evaluations, policies. */
 #include <math.h>
 #include <string.h>
 
@@ -32,15 +32,16 @@ static double samples_scored(const orw_finetune_state *state) {
 static orw_status append_metrics(orw_finetune_state *state) {
     const orw_batch *batch = state->batch;
     orw_summary reward;
-    const orw_batch measured = orw_batch_as_measured(state->setup, batch, state->images);
-    double spread;
-    ORW_CALL(orw_gather_measured(state->setup, &measured, state->all, &spread));
+    double spread = 0;
+    state->evaluations += orw_draw_evaluations(&state->samples) + orw_weigh_evaluations(state);
+    ORW_CALL(orw_comm_agree(state->comm, orw_measure_spread(&state->samples, &spread)));
     ORW_CALL(orw_summarise_rewards(batch, &reward));
     const double found[] = {METRICS(ORW_VALUE)};
     double row[sizeof found / sizeof *found + ORW_MOST_REWARDS + 1];
     memcpy(row, found, sizeof found);
     orw_part_values(state->setup->rewards, false, batch, row + sizeof found / sizeof *found);
-    state->flow = state->w2 = state->norm = state->left_out = state->loss_evaluations = 0;
+    memset(&state->sums, 0, sizeof state->sums);
+    state->at_work = NULL;
     ORW_CALL(orw_table_append(state->metrics, row));
     watch_spread(state, reward.mean, spread);
     orw_finetune_clock(state, ORW_PHASE_EVALUATE);
@@ -48,7 +49,7 @@ static orw_status append_metrics(orw_finetune_state *state) {
 }
 
 static orw_status write_samples(orw_finetune_state *state) {
-    const orw_batch images = orw_batch_as_images(state->setup, state->batch, state->images);
+    const orw_batch images = orw_batch_as_images(&state->samples);
     char name[64], path[ORW_PATH];
     snprintf(name, sizeof name, "samples/round-%06lld.h5", (long long)state->round);
     ORW_CALL(orw_place_path(state->setup->place, name, path, sizeof path));
@@ -83,36 +84,28 @@ orw_status orw_finetune_record(orw_finetune_state *state) {
     return ORW_OK;
 }
 
-orw_status orw_finetune_evaluate(orw_finetune_state *state) {
+static orw_status evaluate_policy(orw_finetune_state *state) {
+    const orw_evaluation_clock clock = {(double)state->round, (double)state->optimiser->step, samples_scored(state)};
     char path[ORW_PATH];
-    bool last = state->round == state->rounds;
-    orw_evaluation_clock clock = {(double)state->round, (double)state->optimiser->step, samples_scored(state)};
+    orw_evaluation evaluation;
     ORW_CALL(orw_place_path(state->setup->place, "samples/final.h5", path, sizeof path));
-    if (state->round == 0 && state->setup->reference_row)
-        ORW_CALL(orw_table_append(state->evaluation, state->setup->reference_row));
-    else {
-        const orw_status status =
-            orw_comm_agree(state->comm, orw_evaluate(state->setup, state->behaviour.average, clock, state->evaluation,
-                                                     last ? path : NULL));
-        if (status != ORW_OK) return orw_finetune_put_down(state, status); /* the round itself is done */
-    }
+    orw_status status =
+        orw_evaluation_open(state->setup, &state->pace, state->side, state->behaviour.average, clock, &evaluation);
+    if (status == ORW_OK) status = orw_finetune_take_up(state, &evaluation.samples);
+    if (status == ORW_OK)
+        status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);
+    status = orw_comm_agree(state->comm, status);
+    if (status != ORW_OK) status = orw_finetune_put_down(state, status); /* the round itself is done */
+    state->at_work = NULL;
+    orw_sample_set_close(&evaluation.samples);
+    return status;
+}
+
+orw_status orw_finetune_evaluate(orw_finetune_state *state) {
+    const bool known = state->round == 0 && state->setup->reference_row;
+    ORW_CALL(known ? orw_table_append(state->evaluation, state->setup->reference_row) : evaluate_policy(state));
     orw_finetune_clock(state, ORW_PHASE_EVALUATE);
     ORW_CALL(orw_work_write(&state->work));
     orw_finetune_clock(state, ORW_PHASE_WRITE);
     return ORW_OK;
-}
-
-orw_status orw_finetune_save(orw_finetune_state *state) {
-    int every = orw_config_int(state->setup->place->config, "checkpoint.rounds");
-    if (state->round % every != 0 || state->round == state->rounds) return ORW_OK;
-    ORW_CALL(orw_work_save(&state->work));
-    orw_finetune_clock(state, ORW_PHASE_WRITE);
-    return ORW_OK;
-}
-
-orw_status orw_finetune_put_down(orw_finetune_state *state, orw_status why) {
-    char reason[1024];
-    snprintf(reason, sizeof reason, "%s", orw_error_text());
-    orw_work_save(&state->work); /* where that fails, too, the last checkpoint is there */
-    return orw_error(why, "%s", reason);
 }

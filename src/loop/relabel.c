@@ -25,8 +25,8 @@ orw_status orw_relabel_fits(const orw_method *method, const orw_plan *plan, int 
 }
 
 orw_status orw_relabel_open(orw_finetune_state *state) {
-    if (!orw_asks_for(state->setup->place->config, "finetune.relabel")) return ORW_OK;
-    const int prompts = state->setup->conditions.count;
+    const int prompts = state->samples.prompts;
+    if (!prompts) return ORW_OK;
     orw_plan plan = state->batch->plan;
     plan.batch *= prompts;
     plan.per_shard *= prompts;
@@ -55,13 +55,10 @@ static bool tells_prompts_apart(const orw_batch *pairs) {
 }
 
 orw_status orw_relabel_score(orw_finetune_state *state) {
-    const orw_finetune_setup *setup = state->setup;
     orw_batch *pairs = state->pairs, *batch = state->batch;
-    ORW_CALL(orw_score_batch(setup, state->side, batch, &state->images, pairs));
+    ORW_CALL(orw_score_batch(&state->samples, pairs));
     tell_batch(pairs, batch);
-    ORW_CALL(orw_check_rewards(batch, orw_skips(setup->place->config), setup->seed, setup->rewards));
-    const orw_batch decoded = orw_batch_as_images(setup, batch, state->images);
-    orw_blank_left_out(&decoded);
+    ORW_CALL(orw_leave_out_unscored(&state->samples, state->setup->seed));
     for (int entry = 0; entry < pairs->plan.batch; entry++)
         pairs->left_out[entry] = batch->left_out[entry / pairs->groups];
     pairs->left_out_count = batch->left_out_count * pairs->groups;

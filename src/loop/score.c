@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "finetune.h"
-#include "orw/local.h"
 
 bool orw_all_finite(const float *x, size_t count) {
     float zero = 0;
@@ -53,7 +52,6 @@ orw_status orw_check_rewards(orw_batch *batch, bool skip, uint64_t seed, const o
         batch->left_out[i] = 1;
         batch->left_out_count++;
     }
-    orw_blank_left_out(batch);
     if (batch->left_out_count < batch->plan.batch) return ORW_OK;
     return orw_error(ORW_ERR_NUMERIC, "round %d, seed %llu: no sample has a finite reward; expected at least one",
                      batch->round, (unsigned long long)seed);
@@ -82,19 +80,17 @@ static float worst_of(const orw_batch *scored) {
     return least < most ? below : fminf(least - 1, below);
 }
 
-orw_status orw_score_batch(const orw_finetune_setup *setup, orw_tape *tape, const orw_batch *batch, float **images,
-                           orw_batch *scored) {
-    const orw_comm *comm = setup->place->comm;
+orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored) {
+    const orw_finetune_setup *setup = set->setup;
+    const orw_batch *batch = set->batch;
     const int count = scored->plan.batch, entries = count / batch->plan.batch, parts = batch->parts;
     /* Samples that are not finite themselves have no score, and nothing can be learnt from them. */
-    ORW_LOCAL(orw_free) float *broken = calloc((size_t)batch->plan.batch, sizeof *broken);
-    for (int i = 0; i < batch->local && broken; i++)
-        broken[batch->start + i] = !orw_all_finite(batch->x1 + (size_t)i * batch->D, batch->D);
-    ORW_CALL(orw_comm_agree(comm, broken ? orw_decode_samples(setup, tape, batch->local, batch->x1, images)
-                                         : orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", count)));
-    ORW_CALL(orw_merge(comm, (size_t)batch->plan.batch, broken));
-    const orw_batch decoded = orw_batch_as_images(setup, batch, *images);
-    ORW_CALL(orw_score_pieces(setup, tape, &decoded, scored == batch ? 0 : entries, scored->part));
+    const float *broken = orw_ledger_row(set, ORW_ROW_BROKEN);
+    if (set->images)
+        ORW_CALL(orw_comm_agree(setup->place->comm,
+                                orw_decode_samples(setup, set->tape, batch->local, batch->x1, &set->images)));
+    if (set->decoded) ORW_CALL(orw_pool_gather(set->decoded));
+    ORW_CALL(orw_score_pieces(set, scored->part));
     for (int i = 0; i < count; i++) {
         for (int p = 0; p < parts && broken[i / entries]; p++) scored->part[i * parts + p] = NAN;
         scored->reward[i] = orw_rewards_sum(setup->rewards, scored->part + i * parts);
@@ -109,13 +105,19 @@ orw_status orw_score_batch(const orw_finetune_setup *setup, orw_tape *tape, cons
     return ORW_OK;
 }
 
-orw_status orw_score_samples(const orw_finetune_setup *setup, orw_tape *tape, uint64_t seed, orw_batch *batch,
-                             float **images) {
-    ORW_CALL(orw_score_batch(setup, tape, batch, images, batch));
-    ORW_CALL(orw_check_rewards(batch, orw_skips(setup->place->config), seed, setup->rewards));
-    const orw_batch decoded = orw_batch_as_images(setup, batch, *images);
+orw_status orw_leave_out_unscored(orw_sample_set *set, uint64_t seed) {
+    ORW_CALL(orw_check_rewards(set->batch, orw_skips(set->setup->place->config), seed, set->setup->rewards));
+    if (set->batch->left_out_count == 0) return ORW_OK;
+    const orw_batch decoded = orw_batch_as_images(set);
+    set->blanked = true;
+    orw_blank_left_out(set->batch);
     orw_blank_left_out(&decoded);
-    return ORW_OK;
+    return orw_pool_gather(set->x1); /* a minibatch without any weight takes any sample, 0 times */
+}
+
+orw_status orw_score_samples(orw_sample_set *set, uint64_t seed) {
+    ORW_CALL(orw_score_batch(set, set->batch));
+    return orw_leave_out_unscored(set, seed);
 }
 
 orw_status orw_summarise_rewards(const orw_batch *batch, orw_summary *summary) {
@@ -151,14 +153,9 @@ static void warn_of_constants(orw_finetune_state *state) {
 }
 
 orw_status orw_finetune_score(orw_finetune_state *state) {
-    const orw_finetune_setup *setup = state->setup;
-    const orw_status status = state->pairs
-                                  ? orw_relabel_score(state)
-                                  : orw_score_samples(setup, state->side, setup->seed, state->batch, &state->images);
-    if (status != ORW_OK) { /* the policy is as the round found it */
-        state->evaluations = state->evaluations_before;
-        return orw_finetune_put_down(state, status);
-    }
+    const orw_status status =
+        state->pairs ? orw_relabel_score(state) : orw_score_samples(&state->samples, state->setup->seed);
+    if (status != ORW_OK) return orw_finetune_put_down(state, status);
     warn_of_constants(state);
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;

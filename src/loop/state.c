@@ -1,4 +1,5 @@
 /* state.c - what a fine-tuning run holds. */
+#include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -39,7 +40,11 @@ static orw_status open_work(orw_finetune_state *state) {
     ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "evaluations", &state->evaluations, 1));
     ORW_CALL(orw_checkpoint_add_floats(work->checkpoint, "baseline", state->baseline.state.moments,
                                        sizeof state->baseline.state / sizeof(float)));
-    orw_checkpoint_may_lack(work->checkpoint, "baseline"); /* those of earlier versions do */
+    ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "sums", &state->sums.updates,
+                                         sizeof state->sums / sizeof(int64_t)));
+    ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "in_pieces", &state->in_pieces, 1));
+    for (const char *const *name = (const char *const[]){"baseline", "sums", "in_pieces", NULL}; *name; name++)
+        orw_checkpoint_may_lack(work->checkpoint, *name); /* those of earlier versions do */
     ORW_CALL(make_columns(state));
     ORW_CALL(orw_work_table(work, "metrics", state->metrics_columns, &state->metrics));
     ORW_CALL(orw_work_table(work, "evaluation", state->evaluation_columns, &state->evaluation));
@@ -63,12 +68,21 @@ static void tell_of_rate(const orw_finetune_state *state) {
             place->directory, (long long)state->round, state->rounds);
 }
 
+static orw_status load(orw_finetune_state *state) {
+    state->evaluations = -1; /* every checkpoint has them */
+    ORW_CALL(orw_work_load(&state->work));
+    state->resumes = state->evaluations >= 0;
+    if (!state->resumes) state->evaluations = 0, state->in_pieces = 1;
+    if (!state->in_pieces && !state->pace.piece) state->pace.piece = INT_MAX;
+    return ORW_OK;
+}
+
 static orw_status resume(orw_finetune_state *state) {
     char samples[ORW_PATH];
     orw_behaviour *behaviour = &state->behaviour;
     const size_t P = orw_network_size(state->setup->network);
     ORW_CALL(orw_place_path(state->setup->place, "samples", samples, sizeof samples));
-    ORW_CALL(orw_work_load(&state->work));
+    ORW_CALL(load(state));
     behaviour->moved = memcmp(behaviour->field.values, state->setup->reference, P * sizeof(float)) != 0;
     tell_of_rate(state);
     forget_end(state);
@@ -87,13 +101,12 @@ static orw_status allocate(orw_finetune_state *state) {
     }
     state->gradient = aligned_alloc(64, (P + ORW_REPORT_SLOTS) * sizeof(float));
     if (!state->gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a gradient of %zu parameters", P);
-    ORW_CALL(orw_tape_create(&state->side));
     if (orw_asks_for(setup->place->config, "finetune.optimiser")) ORW_CALL(orw_muon_room(setup->network, &state->muon));
     return orw_optimiser_create(P, &state->optimiser);
 }
 
-/* Methods that look at single steps may want them left to chance; all others want the samples, from the ODE. */
-static orw_status choose_sampler(const orw_finetune_setup *setup, orw_sampler *sampler) {
+/* Methods that look at single steps may want stochastic ones; all others want the samples, from the ODE. */
+orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *sampler) {
     orw_solver solver;
     if (setup->method->point == ORW_POINT_STEP) return orw_sampler_from_config(setup->place->config, sampler);
     ORW_CALL(orw_solver_from_config(setup->place->config, &solver));
@@ -101,31 +114,38 @@ static orw_status choose_sampler(const orw_finetune_setup *setup, orw_sampler *s
     return ORW_OK;
 }
 
-static orw_status open_all(orw_finetune_state *state) {
+static orw_status check(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     const orw_config *config = setup->place->config;
+    const int prompts = setup->conditions.count;
     orw_plan plan;
     ORW_CALL(orw_check_clamp(setup));
-    ORW_CALL(choose_sampler(setup, &state->sampler));
+    ORW_CALL(orw_choose_sampler(setup, &state->sampler));
+    ORW_CALL(orw_plan_make(state->comm, orw_config_int(config, "finetune.batch"),
+                           orw_config_int(config, "parallel.shards"), &plan));
+    ORW_CALL(orw_method_fits(setup->method, &plan, prompts > 0 ? prompts : 1));
+    ORW_CALL(orw_minibatch_fits(config, setup->method, &plan, prompts));
+    return orw_tape_create(&state->side);
+}
+
+/* All but the samples. Not collective. */
+static orw_status open_rest(orw_finetune_state *state) {
+    const orw_finetune_setup *setup = state->setup;
+    const orw_plan *plan = &state->batch->plan;
     ORW_CALL(allocate(state));
-    orw_optimiser_configure(state->optimiser, config, "finetune", (int64_t)state->rounds * state->updates_per_round);
-    ORW_CALL(orw_finetune_batch(setup, orw_config_int(config, "finetune.batch"), setup->rewards->trained, &plan,
-                                &state->batch));
-    ORW_CALL(orw_method_fits(setup->method, &plan, state->batch->groups));
-    if (setup->method->point != ORW_POINT_PATH)
-        ORW_CALL(orw_batch_keep_rollouts(state->batch, state->sampler.solver.steps));
+    orw_optimiser_configure(state->optimiser, setup->place->config, "finetune",
+                            (int64_t)state->rounds * state->updates_per_round);
+    if (setup->method->point != ORW_POINT_PATH) state->samples.steps = state->sampler.solver.steps;
+    if (state->samples.steps) ORW_CALL(orw_batch_keep_rollouts(state->batch, state->samples.steps));
     if (setup->method->ratio_points) ORW_CALL(orw_batch_keep_log_ratio(state->batch));
-    ORW_CALL(orw_minibatch_fits(config, setup->method, &plan, setup->conditions.count));
     ORW_CALL(orw_minibatch_create(state, &state->minibatch));
     ORW_CALL(orw_relabel_open(state));
     orw_baseline_open(setup, state->batch, state->side, &state->baseline);
-    state->all =
-        malloc((size_t)plan.batch * (setup->decoder ? state->batch->D : orw_image_size(setup)) * sizeof *state->all);
-    state->out = malloc((size_t)plan.per_shard);
-    state->scaled = malloc(2 * (size_t)plan.per_shard * sizeof *state->scaled);
-    if (!state->all || !state->out || !state->scaled)
-        return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", plan.batch);
-    ORW_CALL(orw_engine_create(state->comm, &plan, orw_network_size(setup->network), &state->engine));
+    state->out = malloc((size_t)plan->per_shard);
+    state->scaled = malloc(2 * (size_t)plan->per_shard * sizeof *state->scaled);
+    if (!state->out || !state->scaled)
+        return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", plan->batch);
+    ORW_CALL(orw_engine_create(state->comm, plan, orw_network_size(setup->network), &state->engine));
     return open_work(state);
 }
 
@@ -142,14 +162,22 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
                                   .rounds = orw_config_int(config, "finetune.rounds"),
                                   .updates_per_round = orw_config_int(config, "finetune.updates_per_round")};
     state->began = state->phase_started = orw_seconds();
-    ORW_CALL(orw_comm_agree(state->comm, open_all(state)));
+    state->pace = orw_pace_of(setup->place);
+    state->pace.save = orw_finetune_checkpoint;
+    state->pace.context = state;
+    ORW_CALL(orw_comm_agree(state->comm, check(state)));
+    ORW_CALL(orw_sample_set_open(
+        setup, &state->pace, state->side, orw_config_int(config, "finetune.batch"), setup->rewards->trained,
+        orw_asks_for(config, "finetune.relabel") ? setup->conditions.count : 0, &state->samples));
+    state->batch = state->samples.batch;
+    ORW_CALL(orw_comm_agree(state->comm, open_rest(state)));
     return resume(state);
 }
 
 void orw_finetune_close(orw_finetune_state *state) {
     orw_work_close(&state->work);
     orw_engine_destroy(&state->engine);
-    orw_batch_destroy(&state->batch);
+    orw_sample_set_close(&state->samples);
     orw_batch_destroy(&state->pairs);
     orw_minibatch_destroy(&state->minibatch);
     orw_optimiser_destroy(&state->optimiser);
@@ -159,8 +187,6 @@ void orw_finetune_close(orw_finetune_state *state) {
     free(state->muon);
     free(state->scaled);
     free(state->out);
-    free(state->images);
-    free(state->all);
     free(state->gradient);
     free(state->behaviour.average);
     free(state->behaviour.field.values);

@@ -6,7 +6,7 @@
 #define METRICS(_)                                                                                                     \
     _(round, "", "number of the round, from 0", (double)state->round)                                                  \
     _(update, "", "updates made before the round's samples were drawn",                                                \
-      (double)(state->optimiser->step - state->updates_per_round))                                                     \
+      (double)(state->optimiser->step - state->sums.updates))                                                          \
     _(samples_scored, "",                                                                                              \
       "samples drawn and scored so far, this round's included; each cost the provenance's scores_per_sample reward "   \
       "calls",                                                                                                         \
@@ -14,7 +14,7 @@
     _(evaluations, "", "evaluations of v for drawing and weighing them, summed over samples",                          \
       (double)state->evaluations)                                                                                      \
     _(loss_evaluations, "", "evaluations of v, v_old, v_ref per sample and update, mean over the round's updates",     \
-      state->loss_evaluations / state->updates_per_round)                                                              \
+      state->sums.loss_evaluations / (double)state->sums.updates)                                                      \
     _(reward_mean, "reward", "of the round's samples", reward.mean)                                                    \
     _(reward_sd, "reward", "their standard deviation", reward.sd)                                                      \
     _(reward_q05, "reward", "5 % quantile", reward.quantile[0])                                                        \
@@ -27,18 +27,19 @@
     _(loss_flow, "",                                                                                                   \
       "mean over the round's updates of the method's loss but for the W2 term: orw's w |v - u|^2, with a control "     \
       "variate (w - b) |v - u|^2 + b |v - v_old|^2, which may be negative",                                            \
-      state->flow / state->updates_per_round)                                                                          \
+      state->sums.flow / (double)state->sums.updates)                                                                  \
     _(loss_w2, "",                                                                                                     \
       "mean |v - v_ref|^2 over the round's updates at t by finetune.time, before alpha (0 where alpha is 0: not "      \
       "computed)",                                                                                                     \
-      state->w2 / state->updates_per_round)                                                                            \
-    _(gradient_norm, "", "mean over the round's updates, before clipping", state->norm / state->updates_per_round)     \
+      state->sums.w2 / (double)state->sums.updates)                                                                    \
+    _(gradient_norm, "", "mean over the round's updates, before clipping",                                             \
+      state->sums.norm / (double)state->sums.updates)                                                                  \
     _(learning_rate, "", "at the round's last update", state->optimiser->rate_now)                                     \
     _(pairwise_variance, "", "mean over pixels of the variance across the round's samples", spread)                    \
     _(left_out_rewards, "samples", "of the round, their reward not being finite (finetune.on_nan = skip)",             \
       batch->left_out_count)                                                                                           \
     _(left_out_losses, "samples", "of all updates of the round, their loss not being finite (likewise)",               \
-      state->left_out)
+      state->sums.left_out)
 
 #define TIMING(_)                                                                                                      \
     _(round, "", "number of the round", (double)state->round)                                                          \

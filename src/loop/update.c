@@ -169,15 +169,16 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
                          (unsigned long long)state->setup->seed);
     ORW_CALL(blame_weights(state, step(state)));
     orw_baseline_learn(&state->baseline, state->gradient + P + ORW_REPORT_BASELINE);
-    state->left_out += left_out;
+    state->sums.updates++;
+    state->sums.left_out += left_out;
     orw_moving_average(P, state->behaviour.decay, state->field.values, state->behaviour.average);
     /* The engine divides by the whole batch, a mean by those that count. */
     const double counted = present - left_out * present / learnt,
                  scale = counted > 0 ? state->batch->plan.batch / counted / state->loss_scale : 0;
-    state->flow += scale * state->gradient[P + ORW_REPORT_FLOW];
-    state->w2 += scale * state->gradient[P + ORW_REPORT_W2];
-    state->loss_evaluations += state->gradient[P + ORW_REPORT_EVALUATIONS];
-    state->norm += state->optimiser->gradient_norm / state->loss_scale;
+    state->sums.flow += scale * state->gradient[P + ORW_REPORT_FLOW];
+    state->sums.w2 += scale * state->gradient[P + ORW_REPORT_W2];
+    state->sums.loss_evaluations += state->gradient[P + ORW_REPORT_EVALUATIONS];
+    state->sums.norm += state->optimiser->gradient_norm / state->loss_scale;
     orw_finetune_clock(state, ORW_PHASE_GRADIENT);
     reduced = orw_engine_reduce_seconds(state->engine) - reduced;
     state->phase[ORW_PHASE_GRADIENT] -= reduced;
@@ -189,7 +190,7 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
 void orw_finetune_refresh(orw_finetune_state *state) {
     orw_behaviour *behaviour = &state->behaviour;
     size_t P = orw_network_size(state->setup->network);
-    int64_t after = state->optimiser->step, before = after - state->updates_per_round;
+    int64_t after = state->optimiser->step, before = after - state->sums.updates;
     if (!behaviour->online || after / behaviour->refresh == before / behaviour->refresh) return;
     for (size_t i = 0; i < P; i++) behaviour->field.values[i] = behaviour->average[i];
     behaviour->moved = memcmp(behaviour->field.values, state->setup->reference, P * sizeof(float)) != 0;

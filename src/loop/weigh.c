@@ -94,13 +94,14 @@ orw_status orw_weigh_samples(const orw_method *method, orw_batch *batch) {
 /* Some methods ask how far the policy that drew the samples has drifted from the reference. */
 static orw_status estimate_drift(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
-    int64_t made = 0;
-    ORW_CALL(orw_estimate_log_ratio(state->comm, &state->behaviour.field, setup->reference,
-                                    state->sampler.solver.guidance, state->side, setup->seed,
-                                    setup->method->ratio_points, setup->method->ratio_until, state->batch, &made));
-    ORW_MPI(MPI_Allreduce(MPI_IN_PLACE, &made, 1, MPI_INT64_T, MPI_SUM, orw_comm_mpi(state->comm)));
-    state->evaluations += made;
-    return ORW_OK;
+    return orw_estimate_log_ratio(&state->samples, setup->reference, state->sampler.solver.guidance, setup->seed,
+                                  setup->method->ratio_points, setup->method->ratio_until);
+}
+
+int64_t orw_weigh_evaluations(const orw_finetune_state *state) {
+    const orw_finetune_setup *setup = state->setup;
+    const bool guided = orw_field_is_guided(&state->field, state->sampler.solver.guidance, setup->conditions.values);
+    return 2 * (int64_t)(guided ? 2 : 1) * setup->method->ratio_points * state->batch->plan.batch;
 }
 
 /* Raw weights may be as large as float32 allows, and sums of their products larger. Their gradient is then far above
@@ -120,10 +121,8 @@ orw_status orw_finetune_weigh(orw_finetune_state *state) {
     ORW_CALL(orw_weigh_samples(state->setup->method, state->batch));
     orw_take_common(state->setup->method, state->batch);
     if (state->pairs) ORW_CALL(orw_weigh_samples(state->setup->method, state->pairs));
-    if (state->minibatch) /* any rank may learn any sample */
-        ORW_CALL(orw_gather(state->comm, &state->batch->plan, (int)state->batch->D, state->batch->x1, state->all));
     state->loss_scale = loss_scale(state);
-    orw_baseline_begin(&state->baseline);
+    if (state->sums.updates == 0) orw_baseline_begin(&state->baseline);
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;
 }

@@ -78,10 +78,8 @@ int orw_tilt(const float *reward, int count, double mean, double *weight, double
 }
 
 /* Several elements at a time, each summed in the order of the samples. */
-double orw_pairwise_variance(const float *x, int count, size_t D) {
+double orw_variances_add(double total, const float *x, int count, size_t D) {
     enum { BLOCK = 64 };
-    if (count < 2) return 0;
-    double total = 0;
     for (size_t first = 0; first < D; first += BLOCK) {
         const size_t n = D - first < BLOCK ? D - first : BLOCK;
         double mean[BLOCK] = {0}, squares[BLOCK] = {0};
@@ -95,7 +93,11 @@ double orw_pairwise_variance(const float *x, int count, size_t D) {
             }
         for (size_t j = 0; j < n; j++) total += squares[j] / (count - 1);
     }
-    return total / (double)D;
+    return total;
+}
+
+double orw_pairwise_variance(const float *x, int count, size_t D) {
+    return count < 2 ? 0 : orw_variances_add(0, x, count, D) / (double)D;
 }
 
 double orw_pairwise_distance(const float *x, int count, size_t D) {

@@ -41,12 +41,26 @@ static orw_status check_launcher(int size) {
         name, getenv(name), library);
 }
 
+static orw_status find_nodes(orw_comm *comm) {
+    int local, number = 0;
+    if (comm->size == 1) return ORW_OK;
+    ORW_MPI(MPI_Comm_split_type(comm->mpi, MPI_COMM_TYPE_SHARED, 0, MPI_INFO_NULL, &comm->node));
+    ORW_MPI(MPI_Comm_rank(comm->node, &local));
+    ORW_MPI(MPI_Comm_split(comm->mpi, local == 0 ? 0 : MPI_UNDEFINED, 0, &comm->nodes));
+    if (local == 0) ORW_MPI(MPI_Comm_rank(comm->nodes, &number));
+    ORW_MPI(MPI_Bcast(&number, 1, MPI_INT, 0, comm->node));
+    comm->node_of = malloc((size_t)comm->size * sizeof *comm->node_of);
+    ORW_CALL(orw_comm_agree(comm, comm->node_of ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "out of memory")));
+    ORW_MPI(MPI_Allgather(&number, 1, MPI_INT, comm->node_of, 1, MPI_INT, comm->mpi));
+    return ORW_OK;
+}
+
 static orw_status watch_nodes(orw_comm *comm) {
     int seconds = 0;
     if (comm->size == 1) return ORW_OK;
     ORW_CALL(orw_comm_agree(comm, comm->rank == 0 ? orw_watch_timeout(&seconds) : ORW_OK));
     ORW_CALL(orw_comm_broadcast(comm, &seconds, sizeof seconds));
-    return orw_watch_begin(comm->mpi, seconds, &comm->watch);
+    return orw_watch_begin(comm->nodes, seconds, &comm->watch);
 }
 
 orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
@@ -61,6 +75,7 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
     orw_comm *made = calloc(1, sizeof *made);
     if (!made) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     made->began_mpi = !is_there;
+    made->node = made->nodes = MPI_COMM_NULL;
     /* The private duplicates inherit the handler: MPI's failures come back as codes instead of ending the job. Who
      * began MPI before us has his own back. */
     MPI_Errhandler before = MPI_ERRHANDLER_NULL;
@@ -88,13 +103,14 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
     }
     orw_log_enable(made->rank == 0);
     *comm = made;
+    ORW_CALL(find_nodes(made));
     return is_there ? ORW_OK : watch_nodes(made); /* who began MPI decides when his program ends */
 }
 
 orw_status orw_comm_alone(orw_comm **comm) {
     *comm = calloc(1, sizeof **comm);
     if (!*comm) return orw_error(ORW_ERR_SYSTEM, "out of memory");
-    (*comm)->mpi = (*comm)->last = MPI_COMM_NULL;
+    (*comm)->mpi = (*comm)->last = (*comm)->node = (*comm)->nodes = MPI_COMM_NULL;
     (*comm)->size = 1;
     return ORW_OK;
 }
@@ -155,11 +171,13 @@ int orw_comm_end(orw_comm **comm, orw_status status) {
     fflush(NULL);
     if (at_once) _exit(ORW_EXIT_ERROR);
     if (comm && *comm) {
-        const bool began = (*comm)->mpi != MPI_COMM_NULL, ends_mpi = (*comm)->began_mpi;
+        const bool ends_mpi = (*comm)->began_mpi;
         orw_watch *watch = (*comm)->watch;
         if ((*comm)->unshare) (*comm)->unshare(*comm);
-        if (began) MPI_Comm_free(&(*comm)->last);
-        if (began) MPI_Comm_free(&(*comm)->mpi);
+        MPI_Comm *const all[] = {&(*comm)->nodes, &(*comm)->node, &(*comm)->last, &(*comm)->mpi};
+        for (size_t i = 0; i < sizeof all / sizeof *all; i++)
+            if (*all[i] != MPI_COMM_NULL) MPI_Comm_free(all[i]);
+        free((*comm)->node_of);
         free(*comm);
         *comm = NULL;
         if (ends_mpi) MPI_Finalize();

@@ -8,6 +8,10 @@ struct orw_comm {
     MPI_Comm mpi;
     MPI_Comm last; /* used by orw_comm_end only: its traffic cannot meet a collective that another rank is stuck in */
     int rank, size;
+    /* With several ranks: those of this node; the first of each node, MPI_COMM_NULL on the others; each rank's node, by
+     * its number in `nodes`. */
+    MPI_Comm node, nodes;
+    int *node_of;
     bool began_mpi;                     /* and so will end it */
     struct orw_watch *watch;            /* of other nodes; NULL: none */
     struct orw_share *shares;           /* memory of orw_comm_share */

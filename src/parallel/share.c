@@ -12,7 +12,6 @@ enum { LINE = 64 };
 
 struct orw_share {
     struct orw_share *next;
-    MPI_Comm node;
     MPI_Win window; /* MPI_WIN_NULL: memory of this process alone */
     void *own;
 };
@@ -37,14 +36,13 @@ static orw_status take_alone(size_t bytes, struct orw_share *share, void **memor
 }
 
 /* The first process of the node has the memory; the others find it. */
-static orw_status take_window(size_t bytes, struct orw_share *share, void **memory, bool *fill) {
+static orw_status take_window(size_t bytes, MPI_Comm node, struct orw_share *share, void **memory, bool *fill) {
     int rank, unit;
     MPI_Aint size;
     void *base;
-    ORW_MPI(MPI_Comm_rank(share->node, &rank));
+    ORW_MPI(MPI_Comm_rank(node, &rank));
     *fill = rank == 0;
-    ORW_MPI(MPI_Win_allocate_shared(*fill ? (MPI_Aint)bytes + LINE : 0, 1, MPI_INFO_NULL, share->node, &base,
-                                    &share->window));
+    ORW_MPI(MPI_Win_allocate_shared(*fill ? (MPI_Aint)bytes + LINE : 0, 1, MPI_INFO_NULL, node, &base, &share->window));
     ORW_MPI(MPI_Win_lock_all(MPI_MODE_NOCHECK, share->window));
     ORW_MPI(MPI_Win_shared_query(share->window, 0, &size, &unit, &base));
     /* Pages begin at the same place in every process: so does the first whole line. */
@@ -59,7 +57,6 @@ static void unshare(orw_comm *comm) {
             MPI_Win_unlock_all(share->window);
             MPI_Win_free(&share->window);
         }
-        if (share->node != MPI_COMM_NULL) MPI_Comm_free(&share->node);
         free(share->own);
         free(share);
     }
@@ -71,20 +68,18 @@ orw_status orw_comm_share(orw_comm *comm, size_t bytes, size_t more, const char 
     struct orw_share *share = calloc(1, sizeof *share);
     *memory = NULL;
     ORW_CALL(orw_comm_agree(comm, share ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "out of memory")));
-    *share = (struct orw_share){.next = comm->shares, .node = MPI_COMM_NULL, .window = MPI_WIN_NULL};
+    *share = (struct orw_share){.next = comm->shares, .window = MPI_WIN_NULL};
     comm->shares = share;
     comm->unshare = unshare;
     if (comm->size > 1) {
-        int rank;
-        ORW_MPI(MPI_Comm_split_type(comm->mpi, MPI_COMM_TYPE_SHARED, comm->rank, MPI_INFO_NULL, &share->node));
-        ORW_MPI(MPI_Comm_size(share->node, &size));
-        ORW_MPI(MPI_Comm_rank(share->node, &rank));
-        if (rank == 0 && size > 1) room = node_has_room(bytes);
-        ORW_MPI(MPI_Bcast(&room, 1, MPI_INT, 0, share->node));
+        ORW_MPI(MPI_Comm_size(comm->node, &size));
+        if (comm->nodes != MPI_COMM_NULL && size > 1) room = node_has_room(bytes);
+        ORW_MPI(MPI_Bcast(&room, 1, MPI_INT, 0, comm->node));
     }
     const size_t processes = (size_t)size, all = (room ? bytes : bytes * processes) + more * processes;
     ORW_CALL(orw_comm_agree(comm, orw_memory_check(all, what)));
-    orw_status status = room ? take_window(bytes, share, memory, fill) : take_alone(bytes, share, memory, fill);
+    orw_status status =
+        room ? take_window(bytes, comm->node, share, memory, fill) : take_alone(bytes, share, memory, fill);
     return orw_comm_agree(comm, status);
 }
 

@@ -171,28 +171,14 @@ orw_status orw_watch_timeout(int *seconds) {
     return ORW_OK;
 }
 
-/* The first rank of every node; MPI_COMM_NULL on the others. */
-static orw_status first_ranks(MPI_Comm all, MPI_Comm *nodes) {
-    MPI_Comm node;
-    int local;
-    ORW_MPI(MPI_Comm_split_type(all, MPI_COMM_TYPE_SHARED, 0, MPI_INFO_NULL, &node));
-    ORW_MPI(MPI_Comm_rank(node, &local));
-    ORW_MPI(MPI_Comm_free(&node));
-    ORW_MPI(MPI_Comm_split(all, local == 0 ? 0 : MPI_UNDEFINED, 0, nodes));
-    return ORW_OK;
-}
-
-orw_status orw_watch_begin(MPI_Comm all, int seconds, orw_watch **watch) {
-    MPI_Comm nodes = MPI_COMM_NULL;
+orw_status orw_watch_begin(MPI_Comm nodes, int seconds, orw_watch **watch) {
     *watch = NULL;
-    if (seconds) ORW_CALL(first_ranks(all, &nodes));
-    if (nodes == MPI_COMM_NULL) return ORW_OK;
+    if (!seconds || nodes == MPI_COMM_NULL) return ORW_OK;
     orw_watch *made = calloc(1, sizeof *made);
     if (!made) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     made->seconds = seconds;
     for (int p = 0; p <= SIDES; p++) made->polled[p] = (struct pollfd){.fd = -1, .events = POLLIN};
     orw_status status = join_ring(nodes, made);
-    MPI_Comm_free(&nodes);
     const bool linked = made->polled[PREVIOUS].fd >= 0 || made->polled[NEXT].fd >= 0;
     if (status == ORW_OK && linked) status = start_thread(made);
     if (status == ORW_OK && linked)

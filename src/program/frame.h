@@ -6,6 +6,7 @@
 
 #include "orw/config_lines.h"
 #include "orw/experiment.h"
+#include "orw/private/cost.h"
 
 static inline bool begins_with(const char *text, const char *start) {
     return strncmp(text, start, strlen(start)) == 0;
@@ -79,6 +80,11 @@ orw_status orw_selection_check(const orw_config *config, bool needs_runs);
 orw_status orw_selection_work(orw_program *program, orw_program_body body);
 orw_status orw_selection_print(const orw_config *config, const char *path); /* --runs */
 orw_status orw_selection_list(orw_program *program, orw_program_body body); /* --list */
+
+/* ---- cost.c */
+
+orw_status orw_cost_print(orw_program *program, orw_program_body body); /* --cost */
+orw_status orw_cost_of_run(const orw_member *run, orw_variant_body body, void *context);
 
 /* ---- sweep_keys.c */
 

@@ -11,7 +11,7 @@ typedef struct arguments {
     orw_program program;
     const char *config_path, *output, *run, *set;
     const char **sets; /* all values of --set, NULL behind the last */
-    bool help, markdown, print_config, runs, list, identities, quiet, verbose;
+    bool help, markdown, print_config, runs, list, cost, identities, quiet, verbose;
 } arguments;
 
 #define AT(member) offsetof(arguments, member)
@@ -25,6 +25,8 @@ static const struct flag {
     {"--out", "", " DIR", AT(output), "results go to DIR/NAME, by the experiment's name (default: results)"},
     {"--run", "", " WHICH", AT(run), "only this group, GROUP, or run, GROUP/NAME; several with commas between"},
     {"--list", "", "", AT(list), "print a table of the runs and their state in DIR, and stop"},
+    {"--cost", "", "", AT(cost),
+     "time a few samples, print the seconds and memory that models and runs will take, and stop"},
     {"--stage", "", " STAGE", AT(program.stage),
      "autoencoder | base | rewards | finetune | all: go no further than that (default: all)"},
     {"--resume", "", "", AT(program.must_resume),
@@ -86,7 +88,7 @@ static orw_status read_arguments(int argc, char **argv, arguments *found) {
         if (found->set) *set++ = found->set;
         if (found->set && begins_with(found->set, "run.only=")) found->run = NULL; /* the last one counts */
     }
-    found->program.only_looks |= found->list;
+    found->program.only_looks |= found->list || found->cost;
     return *first ? orw_error(ORW_ERR_INPUT, "%s", first) : ORW_OK;
 }
 
@@ -126,7 +128,8 @@ static void print_help(const orw_program *program, const char *title) {
            "run.seeds, 1,2,3) and any other key by its full name. --set run.GROUP.KEY=VALUES changes one.\n"
            "What is complete in DIR is kept, what was interrupted goes on from its last checkpoint, on any number of "
            "ranks.\n"
-           "SIGTERM, SIGUSR1 and Ctrl-C: finish the round (or the update), write a checkpoint, exit with status 75; a "
+           "SIGTERM, SIGUSR1 and Ctrl-C: finish the piece of samples or the update, write a checkpoint, exit with "
+           "status 75; a "
            "second SIGTERM or Ctrl-C: leave at once.\n"
            "Exit status: 0; 1 where a check of the experiment fails; 2 after one line that says what is wrong; 3 "
            "not complete;\n75 stopped by a signal, 76 a node was lost: start it again to go on. --complete, --runs and "
@@ -205,6 +208,7 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
     orw_common = program->config;
+    if (found->cost) return orw_cost_print(program, body);
     if (found->list) return orw_selection_list(program, body);
     ORW_CALL(orw_selection_work(program, body));
     const bool one_of_many = program->shared && !program->stage; /* whoever called them all says so */

@@ -131,6 +131,7 @@ static orw_status hand_over(void *context, const orw_member *run) {
     orw_program *program = now->program;
     if (strcmp(REFERENCE_NAME(run->variant.config), REFERENCE_NAME(program->config)) != 0) return ORW_OK;
     ORW_CALL(orw_program_go_on(program));
+    if (orw_costing) return orw_cost_of_run(run, now->body, now->context);
     const orw_status status = now->body(now->context, &run->variant);
     if (!complete) return program->looks_ahead && !orw_is_method(run->group) ? orw_blame(run->origin, status) : status;
     return status == ORW_OK ? orw_dictionary_set(complete, run->variant.name, "yes") : pass_incomplete(program, status);

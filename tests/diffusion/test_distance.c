@@ -12,21 +12,21 @@ int main(int argc, char **argv) {
     float *values = orw_network_values(network), *reference = orw_network_values(network);
     orw_comm *comm = NULL;
     orw_config *config = NULL;
-    orw_batch *batch = NULL;
+    orw_sample_set set;
     orw_tape *tape = NULL;
-    orw_plan plan;
     double distance = 0;
     *orw_parameter_data(orw_network_parameter(network, orw_network_find(network, "conv_out.bias")), values) = 1;
     if (orw_comm_begin(&argc, &argv, &comm) != ORW_OK || orw_tape_create(&tape) != ORW_OK ||
-        orw_config_create(&config, (const orw_option *const[]){orw_solver_options, NULL}) != ORW_OK ||
-        orw_plan_make(comm, 4096, 8, &plan) != ORW_OK || orw_batch_create(&plan, 1, &batch) != ORW_OK)
+        orw_config_create(&config, (const orw_option *const[]){orw_solver_options, orw_train_options, NULL}) != ORW_OK)
         abort();
-    for (int i = 0; i < batch->local; i++) batch->x1[i] = 0;
     const orw_place place = {.comm = comm, .config = config};
     const orw_finetune_setup setup = {.place = &place, .network = network, .reference = reference};
-    orw_velocity_distance(&setup, tape, values, 1, NULL, batch, &distance);
+    orw_pace pace = orw_pace_of(&place);
+    if (orw_sample_set_open(&setup, &pace, tape, 4096, 1, 0, &set) != ORW_OK) abort();
+    orw_sample_set_begin(&set, &(orw_field){network, values}, ORW_PURPOSE_EVALUATE, 0);
+    orw_velocity_distance(&set, 1, NULL, &distance);
     ok(distance > 40 && distance < 54, "predicted noise counts 47 times: %.1f", distance);
-    orw_batch_destroy(&batch);
+    orw_sample_set_close(&set);
     orw_config_destroy(&config);
     orw_tape_destroy(&tape);
     free(values);

@@ -74,8 +74,8 @@ cluster_run() {
     cluster_pids="$! $cluster_pids"
 }
 
-# cluster_start CPUS: in the working directory, cluster/; sets PATH, SLURM_CONF and $cluster_node. On failure $cluster_why.
-cluster_start() {
+# Programs and key, in cluster/ of the working directory; sets PATH and SLURM_CONF.
+cluster_prepare() {
     cluster_get || return 1
     mkdir -p cluster/state cluster/spool cluster/bin
     chmod 700 cluster
@@ -88,11 +88,16 @@ cluster_start() {
     LD_LIBRARY_PATH=$cluster_plugins:$(find "$cluster_unpacked" -name 'liblua*.so.*' -printf '%h\n' -quit 2> /dev/null)${LD_LIBRARY_PATH:+:$LD_LIBRARY_PATH}
     SLURM_CONF=$PWD/cluster/slurm.conf
     export PATH LD_LIBRARY_PATH SLURM_CONF
+    head -c 1024 /dev/urandom > cluster/munge.key
+    chmod 600 cluster/munge.key
+}
+
+# cluster_start CPUS: sets $cluster_node, too. On failure $cluster_why.
+cluster_start() {
+    cluster_prepare || return 1
     cluster_node=$(hostname -s)
     # shellcheck disable=SC2046
     cluster_configure "$1" $(cluster_ports) || return 1
-    head -c 1024 /dev/urandom > cluster/munge.key
-    chmod 600 cluster/munge.key
     cluster_run cluster/munged munged --foreground --force --num-threads=2 --key-file="$PWD/cluster/munge.key" --socket="$PWD/cluster/munge" \
         --pid-file="$PWD/cluster/munged.pid" --log-file="$PWD/cluster/munge.log" --seed-file="$PWD/cluster/munge.seed"
     cluster_wait test -S cluster/munge || { cluster_why="munged does not start: $(tail -n 1 cluster/munged.log)"; return 1; }
@@ -109,16 +114,26 @@ cluster_configure() { # cluster_configure CPUS PORT PORT
         cluster_why="no free ports"
         return 1
     fi
-    cat > "$SLURM_CONF" << END
-ClusterName=orw-test
+    cluster_settings "$PWD/cluster" 2 > "$SLURM_CONF"
+    cat >> "$SLURM_CONF" << END
 SlurmctldHost=$cluster_node(127.0.0.1)
 SlurmctldPort=$2
 SlurmdPort=$3
+NodeName=$cluster_node NodeAddr=127.0.0.1 CPUs=$1 RealMemory=2000
+PartitionName=main Nodes=$cluster_node Default=YES MaxTime=INFINITE State=UP
+PartitionName=other Nodes=$cluster_node MaxTime=INFINITE State=UP
+END
+}
+
+# cluster_settings FOLDER SECONDS: all but the hosts. A host keeps its files in FOLDER; a job's credential lasts so long.
+cluster_settings() {
+    cat << END
+ClusterName=orw-test
 SlurmUser=$(id -un)
 SlurmdUser=$(id -un)
 AuthType=auth/munge
 CredType=cred/munge
-AuthInfo=socket=$PWD/cluster/munge,cred_expire=2
+AuthInfo=socket=$1/munge,cred_expire=$2
 PluginDir=$cluster_plugins
 MpiDefault=pmix
 ProctrackType=proctrack/linuxproc
@@ -127,18 +142,15 @@ SelectType=select/cons_tres
 SelectTypeParameters=CR_Core
 JobAcctGatherType=jobacct_gather/none
 AccountingStorageType=accounting_storage/none
-StateSaveLocation=$PWD/cluster/state
-SlurmdSpoolDir=$PWD/cluster/spool
-SlurmctldPidFile=$PWD/cluster/slurmctld.pid
-SlurmdPidFile=$PWD/cluster/slurmd.pid
+StateSaveLocation=$1/state
+SlurmdSpoolDir=$1/spool
+SlurmctldPidFile=$1/slurmctld.pid
+SlurmdPidFile=$1/slurmd.pid
 SlurmdParameters=config_overrides
 SchedulerParameters=bf_interval=1,sched_min_interval=100000
 ReturnToService=2
 KillWait=2
 MailProg=$(command -v true)
-NodeName=$cluster_node NodeAddr=127.0.0.1 CPUs=$1
-PartitionName=main Nodes=$cluster_node Default=YES MaxTime=INFINITE State=UP
-PartitionName=other Nodes=$cluster_node MaxTime=INFINITE State=UP
 END
 }
 

@@ -46,6 +46,7 @@ fails "partition: found 'nosuch', expected one of: main other" "an unknown parti
 [ ! -e out ]
 report $? "leaves nothing behind"
 fails "found 4 ranks, expected at most the partition's 2 CPUs" "more ranks than the partition has" submit --ranks 4
+fails "found 2 ranks of [0-9]* MiB, expected at most the 0" "more memory than its nodes have" submit --set finetune.batch=1000000 --set finetune.rounds=1
 fails "found 4 ranks, expected at most the partition's 2 CPUs" "also of one that is named" submit --ranks 4 --partition other
 is "$(squeue -h)" "" "are not submitted"
 

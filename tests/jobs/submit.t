@@ -44,6 +44,8 @@ END
 cat > fake/sinfo << 'END'
 #!/bin/sh
 case "$*" in
+    *'%N %c %m'*) cat "$here/nodes" 2> /dev/null ;;
+    *'%l'*) cat "$here/limit" 2> /dev/null ;;
     *--partition=long*) echo long ;;
     *--partition=*) ;;
     *) printf 'long\nshort\n' ;;
@@ -88,6 +90,7 @@ for word in "$@"; do
     case $word in
         --print-config) printf '[parallel]\nshards = 4\n\n[sweep]\nseeds = %s\n\n[solver]\nsteps = %s\n' "$(wc -l < "$here/runs")" "$(cat "$here/steps")"; printf '%b' "${more_keys:-}"; exit ;;
         --runs) cat "$here/runs"; exit ;;
+        --cost) cat "$here/cost"; exit ;;
         --complete) asked=yes ;;
         sweep.orw=* | sweep.seeds=*) sweep=$sweep$word ;;
         rewards) sweep=models ;;
@@ -141,6 +144,40 @@ twice "where squeue is narrowed" SQUEUE_STATES=R SQUEUE_PARTITION=short
 twice "to another cluster" at=far ORW_SBATCH='--qos=long -M far'
 twice "with a comment of the site's" ORW_SBATCH=--comment=project
 like "$err" "warning: .*--comment in ORW_SBATCH is overridden" "which is said to be overridden"
+
+# ---- the cost comes first
+
+# Of each job: core-seconds, seconds on each rank, longest piece and update, MiB, scores not counted.
+cost() { printf '# job\nmodels\t3600\t0\t1\t1\t100\t0\nrun\t360000\t900\t%s\t%s\t1000\t%s\n' "$1" "$2" "$3" > cost; }
+asks() { # asks MEMORY NAME OPTION...
+    memory=$1 name=$2
+    shift 2
+    run submit "$@"
+    is "$status $(grep -o -e '--mem[^ ]*' calls | paste -sd ' ')" "0 $memory" "$name" || tap_show errors "$err"
+    forget
+}
+cost 10 10 0
+asks "--mem-per-cpu=1628M --mem-per-cpu=1628M" "models and runs ask for the estimate and half as much again"
+like "$(printf '%s\n' "$out" | sed -n 2p)" "^# target_image  *2  *4  *102  *25.2 h  *1000$" "jobs, ranks, core-hours, the longest job, memory"
+ORW_SBATCH=--mem=1G asks "--mem=1G --mem=1G --mem=1G" "the site's own request wins"
+printf 'long* a 8 5000\nshort a 8 5000\nshort b 8 99000\n' > nodes
+asks "--mem-per-cpu=1000M --mem-per-cpu=1000M" "no more than the partition has"
+printf 'long* a 8 1\n' > nodes
+asks "" "none where SLURM does not know its nodes' memory"
+printf 'long* a 8 2500\nlong* b 1 2500\n' > nodes
+fails "found 4 ranks of 1000 MiB, expected at most the 3 that" "ranks that do not fit" submit
+rm nodes
+cost 10 10 77
+asks "" "nor for a reward's own program"
+like "$out" "the reward's program, for 77 samples" "which is said not to be counted"
+cost 300 10 0
+fails "takes 300 s, expected less than the 300 s of ORW_WARNING" "a piece that cannot be saved in time" submit
+ORW_TIME=2-00 asks "--mem-per-cpu=1628M --mem-per-cpu=1628M" "unless the job ends before its limit"
+cost 10 1000 0
+fails "takes 500 s" "an update goes by the ranks" submit --ranks 2
+echo 'long* 4:00:00' > limit
+fails "ORW_TIME: found '08:00:00', expected at most the partition's 4.0 h" "more time than the partition gives" submit
+rm limit cost
 
 # ---- refusals: one line, status 2, nothing touched
 
@@ -280,7 +317,8 @@ is "$(grep -c -e '--time=01:00:00 --signal=B:USR1@60 .*--partition=long --accoun
 like "$(call 2)" "--ntasks-per-node=2 .*--array=1-4%5 .* --set a.b=c\$" "ranks per node, tasks at a time, a key for the program"
 forget
 touch no-sbatch-orw-smoke-target_image-runs
-fails "orw-smoke-target_image-runs: Batch job submission failed: Invalid account" "SLURM refuses a job" submit
+quietly() { submit > cost.txt; }
+fails "orw-smoke-target_image-runs: Batch job submission failed: Invalid account" "SLURM refuses a job" quietly
 is "$(cat cancelled)" 101 "what was submitted before it is cancelled"
 rm no-sbatch-*
 forget

@@ -143,7 +143,8 @@ static void test_bad_rewards(fixture *self) {
 }
 
 /* One rank only is told to stop, in round 55 of 60 (two evaluations have been scored before). From then on every call
- * makes one round, and the last one the evaluation at the end. */
+ * makes one step: the 4 updates of that round; draws, scores and 4 updates of four more; draws, scores, distance and
+ * the rest of the evaluation. */
 static void test_signal(fixture *self) {
     int last = orw_comm_size(self->comm) - 1, per_round = 6 / (last + 1), calls = 0;
     test_reward reward = {.fail_at = -1};
@@ -153,11 +154,11 @@ static void test_signal(fixture *self) {
     char path[1200];
     snprintf(path, sizeof path, "%s/stopped/checkpoint.h5", self->root);
     ok(status == ORW_STOPPED && access(path, F_OK) == 0, "a signal to one rank stops all of them, with a checkpoint");
-    ok(fixture_result(self, "stopped", "metrics", "round", -1) == 55, "at the end of the round");
-    while (status == ORW_STOPPED && calls++ < 10)
+    ok(fixture_result(self, "stopped", "metrics", "round", -1) == 54, "in the middle of the round");
+    while (status == ORW_STOPPED && calls++ < 40)
         status = run_changed(self, "stopped", "orw", 3, false, (test_reward){.fail_at = -1});
-    ok(status == ORW_OK && calls == 5 && fixture_same_policy(self, "stopped", "a1"),
-       "stopped after every round, it ends with the bits of one that was never stopped (%d calls)", calls);
+    ok(status == ORW_OK && calls == 4 + 4 * 6 + 4 && fixture_same_policy(self, "stopped", "a1"),
+       "stopped after every step, it ends with the bits of one that was never stopped (%d calls)", calls);
 }
 
 static void test_changes(fixture *self) {
@@ -234,15 +235,17 @@ static double distance_without(fixture *self, float *values, int out) {
     const orw_place place = fixture_place(self, "distance", "distance");
     const orw_finetune_setup setup = {.place = &place, .network = self->network, .reference = self->reference};
     double distance = NAN;
-    orw_plan plan;
-    orw_batch *batch = NULL;
+    orw_pace pace = orw_pace_of(&place);
+    orw_sample_set set;
     orw_tape *tape = NULL;
-    if (orw_plan_make(self->comm, 24, 6, &plan) != ORW_OK || orw_batch_create(&plan, 2, &batch) != ORW_OK) return NAN;
-    for (int i = 0; i < plan.batch; i++) batch->left_out_count += batch->left_out[i] = out >= 0 && i % 3 == out;
+    if (orw_tape_create(&tape) != ORW_OK || orw_sample_set_open(&setup, &pace, tape, 24, 1, 0, &set) != ORW_OK) abort();
+    orw_batch *batch = set.batch;
+    orw_sample_set_begin(&set, &(orw_field){self->network, values}, ORW_PURPOSE_EVALUATE, 0);
+    for (int i = 0; i < 24; i++) batch->left_out_count += batch->left_out[i] = out >= 0 && i % 3 == out;
     for (int i = 0; i < 2 * batch->local; i++) batch->x1[i] = (float)(2 * batch->start + i) / 24;
-    if (orw_tape_create(&tape) == ORW_OK) orw_velocity_distance(&setup, tape, values, 1, NULL, batch, &distance);
+    orw_velocity_distance(&set, 1, NULL, &distance);
+    orw_sample_set_close(&set);
     orw_tape_destroy(&tape);
-    orw_batch_destroy(&batch);
     return distance;
 }
 
@@ -258,21 +261,31 @@ static void test_distance(fixture *self) {
     free(values);
 }
 
+/* Leaves the noise as it is, but for the first sample's second coordinate, which the reward does not look at. */
+static orw_status spoil(const orw_sampler *self, const orw_field *policy, orw_tape *tape, orw_stream *stream,
+                        const int *conditions, orw_rollout *rollout, int64_t *evaluations) {
+    static bool spoilt;
+    (void)policy, (void)tape, (void)stream, (void)conditions, (void)evaluations;
+    if (self->window && !spoilt) rollout->x[1] = NAN;
+    spoilt = true;
+    return ORW_OK;
+}
+
 /* A reward may well find a number for an image that is none. */
 static void test_no_image(fixture *self) {
     const orw_place place = fixture_place(self, "image", "image");
     test_reward reward = {.base = {.name = "first_coordinate", .score = score}, .fail_at = -1};
     const orw_rewards rewards = orw_rewards_only(&reward.base);
     const orw_finetune_setup setup = {.place = &place, .network = self->network, .rewards = &rewards};
-    orw_plan plan;
-    orw_batch *batch = NULL;
-    bool good = fixture_set(self, "finetune.on_nan=skip") && orw_plan_make(self->comm, 6, 6, &plan) == ORW_OK &&
-                orw_batch_create(&plan, 2, &batch) == ORW_OK && orw_batch_set_parts(batch, 1) == ORW_OK;
-    if (good && batch->start == 0) batch->x1[1] = NAN; /* the second coordinate, which it does not look at */
-    ok(good && orw_score_samples(&setup, NULL, 1, batch, &(float *){NULL}) == ORW_OK && batch->left_out_count == 1 &&
-           batch->left_out[0],
+    const orw_sampler sampler = {.draw = spoil, .window = orw_comm_rank(self->comm) == 0};
+    orw_pace pace = orw_pace_of(&place);
+    orw_sample_set set = {0};
+    const bool good = fixture_set(self, "finetune.on_nan=skip") &&
+                      orw_sample_set_open(&setup, &pace, NULL, 6, 1, 0, &set) == ORW_OK &&
+                      orw_draw_samples(&set, &sampler, 1, false) == ORW_OK;
+    ok(good && orw_score_samples(&set, 1) == ORW_OK && set.batch->left_out_count == 1 && set.batch->left_out[0],
        "a sample that is no number has no reward, whatever its scorer says");
-    orw_batch_destroy(&batch);
+    orw_sample_set_close(&set);
     fixture_set(self, "finetune.on_nan=stop");
 }
 

@@ -9,7 +9,6 @@
 #include "../tap.h"
 
 enum { COUNT = 256, WIDTH = 3, POINTS = 64 };
-static const orw_plan plan = {.batch = COUNT, .shards = 2, .per_shard = COUNT / 2, .first = 0, .last = 2};
 
 /* v(t, x) = E[x1 - x0 | x_t = x] of x1 ~ N(m, s^2), values = {m, s}. */
 static orw_tensor *gaussian_field(const orw_pass *pass, const orw_input *in) {
@@ -37,34 +36,43 @@ static double log_density(const float *x, const float *of) {
 }
 
 /* All samples are the same x1: the mean over them is free of all noise but a sixteenth. */
-static void test_at(orw_comm *comm, orw_tape *tape, const float x1[WIDTH], float old[2], float reference[2]) {
+static void test_at(const orw_place *place, orw_tape *tape, const float x1[WIDTH], float old[2], float reference[2]) {
     const orw_field field = {&network, old};
-    orw_batch *batch = NULL;
-    int64_t evaluations = 0;
+    const orw_finetune_setup setup = {.place = place, .network = &network};
+    orw_pace pace = orw_pace_of(place);
+    orw_sample_set set;
     double mean = 0, square = 0;
-    bool good = orw_batch_create(&plan, WIDTH, &batch) == ORW_OK && orw_batch_keep_log_ratio(batch) == ORW_OK;
+    bool good = orw_sample_set_open(&setup, &pace, tape, COUNT, 1, 0, &set) == ORW_OK &&
+                orw_batch_keep_log_ratio(set.batch) == ORW_OK;
+    const orw_batch *batch = set.batch;
+    if (good) orw_sample_set_begin(&set, &field, ORW_PURPOSE_DRAW, 0);
     for (int i = 0; good && i < COUNT; i++) memcpy(batch->x1 + (size_t)i * WIDTH, x1, WIDTH * sizeof *x1);
-    good = good &&
-           orw_estimate_log_ratio(comm, &field, reference, 1, tape, 5, POINTS, 0.999, batch, &evaluations) == ORW_OK;
+    good = good && orw_estimate_log_ratio(&set, reference, 1, 5, POINTS, 0.999) == ORW_OK;
     for (int i = 0; good && i < COUNT; i++) mean += (double)batch->log_ratio[i] / COUNT;
     for (int i = 0; good && i < COUNT; i++) square += pow((double)batch->log_ratio[i] - mean, 2) / (COUNT - 1);
     const double truth = log_density(x1, old) - log_density(x1, reference), error = sqrt(square / COUNT);
-    ok(good && error < 0.1 && fabs(mean - truth) < 4 * error + 0.01 && evaluations == 2 * POINTS * COUNT,
+    ok(good && error < 0.1 && fabs(mean - truth) < 4 * error + 0.01,
        "N(%g, %g^2) beside N(%g, %g^2) at (%g, %g, %g): log-ratio %.3f, estimated %.3f +- %.3f", (double)old[0],
        (double)old[1], (double)reference[0], (double)reference[1], (double)x1[0], (double)x1[1], (double)x1[2], truth,
        mean, error);
-    orw_batch_destroy(&batch);
+    orw_sample_set_close(&set);
 }
 
 int main(int argc, char **argv) {
     orw_comm *comm = NULL;
     orw_tape *tape = NULL;
-    if (!ok(orw_comm_begin(&argc, &argv, &comm) == ORW_OK && orw_tape_create(&tape) == ORW_OK, "there is a tape"))
+    orw_config *config = NULL;
+    if (!ok(orw_comm_begin(&argc, &argv, &comm) == ORW_OK &&
+                orw_config_create(&config, (const orw_option *const[]){orw_train_options, NULL}) == ORW_OK &&
+                orw_tape_create(&tape) == ORW_OK,
+            "there is a tape"))
         return done_testing();
-    test_at(comm, tape, (float[]){0.5f, 1, -0.2f}, (float[]){0.8f, 0.7f}, (float[]){0, 0.7f});
-    test_at(comm, tape, (float[]){-0.5f, -1, 0.2f}, (float[]){0.8f, 0.7f}, (float[]){0, 0.7f});
-    test_at(comm, tape, (float[]){0.1f, 0.3f, -0.2f}, (float[]){0, 0.4f}, (float[]){0, 0.9f});
-    test_at(comm, tape, (float[]){0.1f, 0.3f, -0.2f}, (float[]){0.3f, 0.5f}, (float[]){0.3f, 0.5f});
+    const orw_place place = {.comm = comm, .config = config};
+    test_at(&place, tape, (float[]){0.5f, 1, -0.2f}, (float[]){0.8f, 0.7f}, (float[]){0, 0.7f});
+    test_at(&place, tape, (float[]){-0.5f, -1, 0.2f}, (float[]){0.8f, 0.7f}, (float[]){0, 0.7f});
+    test_at(&place, tape, (float[]){0.1f, 0.3f, -0.2f}, (float[]){0, 0.4f}, (float[]){0, 0.9f});
+    test_at(&place, tape, (float[]){0.1f, 0.3f, -0.2f}, (float[]){0.3f, 0.5f}, (float[]){0.3f, 0.5f});
+    orw_config_destroy(&config);
     orw_tape_destroy(&tape);
     const int exit_status = done_testing();
     return orw_comm_end(&comm, ORW_OK) || exit_status;

@@ -1,20 +1,19 @@
 #!/bin/sh
 # nodes.t - jobs of jobs/submit.sh on a SLURM of two nodes that split, crash and run out of time end with the bits of one rank.
-# ORW_TWO_NODES names the script that starts the cluster in network namespaces. `make check-nodes` runs this.
+# `make check-nodes` runs this.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
-needs ip unshare nsenter h5diff
+# shellcheck source=tests/jobs/slow/hosts.sh
+. "$ORW_ROOT/tests/jobs/slow/hosts.sh"
+needs ip bridge unshare nsenter h5diff
 has_python numpy || skip_all "no Python with NumPy: scripts/python.sh makes one"
-nodes=${ORW_TWO_NODES:-$ORW_ROOT/../shared/cluster/two-nodes.sh}
-[ -x "$nodes" ] || skip_all "ORW_TWO_NODES names no script that starts a cluster"
 [ "$(id -u)" = 0 ] || skip_all "network namespaces need root"
-cluster=$(mktemp -d /tmp/orw-nodes.XXXXXX)
-trap '"$nodes" down "$cluster"; rm -rf "$cluster"' EXIT
+trap hosts_stop EXIT
 trap 'exit 130' INT TERM HUP
-NODE_TIMEOUT=30 "$nodes" up "$cluster" > up.log 2>&1 || skip_all "no cluster: $(tail -n 1 up.log)"
+hosts_start || skip_all "no cluster: $cluster_why"
 
 export ORW_RANKS=2 ORW_RANKS_PER_NODE=1 ORW_WARNING=60 ORW_NODE_TIMEOUT=6
-login() { "$nodes" on "$cluster" head "$@"; }
+login() { hosts_run head "$@"; }
 within() { # within SECONDS COMMAND...
     limit=$(($(date +%s) + $1))
     shift
@@ -39,7 +38,7 @@ import time
 def reward(images):
     if os.path.exists("$PWD/fail"):
         raise RuntimeError("the program's own error")
-    time.sleep(2 if os.path.exists("$PWD/hold") else 0)
+    time.sleep(1 if os.path.exists("$PWD/hold") else 0)
     return images.mean(axis=(1, 2, 3))
 END
 cat > two.conf << END
@@ -55,7 +54,7 @@ steps = 2
 [finetune]
 rounds = 200
 updates_per_round = 1
-batch = 4
+batch = 8
 [evaluate]
 every = 200
 count = 4
@@ -63,6 +62,7 @@ count = 4
 rounds = 1
 [parallel]
 shards = 2
+piece = 2
 [run.orw]
 method = orw
 alpha = 0.3
@@ -90,19 +90,19 @@ finish() {
     exists "$results/report.html" "and a report"
 }
 split() {
-    "$nodes" split "$cluster"
+    hosts_isolate on
     within 20 said 'a node was lost: requeued'
     report $? "the nodes lose each other: the job is requeued" || logs
-    "$nodes" join "$cluster"
+    hosts_isolate off
 }
 
 begin srun
 split
 goes_on 1
-"$nodes" crash "$cluster" node2
+hosts_crash node2
 within 20 said 'a node was lost: requeued' 2
 report $? "a node crashes: the job is requeued" || logs
-"$nodes" boot "$cluster" node2
+hosts_boot node2
 goes_on 2
 # SLURM warns a job whose limit has come near, by the signal that it was submitted with.
 login scontrol update JobId="$(login squeue -h -t R -o %A)" TimeLimit=2

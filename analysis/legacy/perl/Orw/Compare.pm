@@ -12,7 +12,7 @@ use Orw::Tables qw(lines_of read_list number tables_below t_value);
 use Orw::Text qw(warning);
 our @EXPORT_OK = qw(tables_alone published_profiles evidence_profiles published_tables published_rows published_claims published_verdicts is_side_study tests_loss agreement COLUMNS);
 
-our @PROFILES = qw(paper variate standard plain ddpm photographs dogs trucks prompts cubes quick methods tuned rates drift controls fashion smoke); # the best evidence first
+our @PROFILES = qw(paper large variate standard plain ddpm photographs dogs trucks prompts cubes quick methods tuned rates drift controls fashion smoke); # the best evidence first
 use constant COLUMNS => qw(claim quantity setting paper ours low high n verdict dataset profile published published_low published_high
     agreement experiment rules paper_loss control_variate mark);
 my $FIRST_COLUMNS = 15;                         # of the first release, whose rules are version 1

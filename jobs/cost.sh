@@ -1,0 +1,145 @@
+# shellcheck shell=bash disable=SC2154,SC2034 # shares its variables with submit.sh
+# cost.sh - what jobs/submit.sh finds out before it submits anything: missing downloads, the cost of each experiment, the memory to ask for,
+# and what could never start or be saved.
+
+declare -A megabytes=() # per rank, by experiment; none: the cluster's default
+
+# ---------------------------------------------------------------- downloads
+
+# Of --print-config: the data set and the models that the runs would open.
+inputs_in() {
+    awk -F ' *= *' '
+        /^\[/ { section = substr($0, 2, length($0) - 2); next }
+        { key = section "." $1; value[key] = $2 }
+        key ~ /(^|\.)(data\.set|init|start|teacher|guide)$/ { sub(/:(train|test)$/, "", $2); print $2 }
+        key ~ /\.rewards?$/ && $2 ~ /(^|[^a-z_:])clip/ { clip = 1 }
+        key ~ /\.metrics$/ && $2 ~ /dino/ { dino = 1 }
+        END { if (clip) print value["clip.model"]; if (dino) print value["dino.model"] }'
+}
+
+is_unfetched() {
+    case $1 in
+        cifar10) [[ $("$bin/orw" info 2>&1) == *'data/fetch cifar10'* ]] ;;
+        *) [[ $("$bin/orw" info "$1" 2>&1) == *"data/fetch $1"* ]] ;;
+    esac
+}
+
+# A program has missed one download; all that the chain needs are named, if there are more.
+refuse_downloads() {
+    local experiment name missing=() fetch=data/fetch answer answered
+    ! through_orw || fetch='orw fetch'
+    while read -r name; do
+        if is_unfetched "$name"; then missing+=("$name"); fi
+    done < <(for experiment in $(experiments); do ask "$experiment" --print-config; inputs_in <<< "$answer"; done | grep . | sort -u)
+    [ ${#missing[@]} -le 1 ] || die "found none of ${missing[*]}; expected each downloaded by $fetch NAME"
+}
+
+# ---------------------------------------------------------------- the partition
+
+# sinfo of the partitions that a job may go to. Nothing where that is not known, as where sbatch is told the partition by other means.
+about_partition() { # about_partition FORMAT [OPTION...]: the fields of FORMAT
+    uses_slurm && [[ " $ORW_SBATCH" != *' -p'* && $ORW_SBATCH != *--partition* ]] || return 0
+    local named=${ORW_PARTITION:-${SBATCH_PARTITION:-}}
+    { slurm sinfo --noheader "${@:2}" ${named:+"--partition=$named"} --format="%P $1" 2> /dev/null || true; } |
+        awk -v named="$named" 'NF > 1 && (named != "" || $1 ~ /\*$/) { sub(/^[^ ]* /, ""); print }'
+}
+
+partition_size() { about_partition %C --summarize | awk -F / '$4 + 0 > most { most = $4 + 0 } END { if (most) print most }'; }
+
+# How many ranks of so many megabytes the partition holds; "unknown" where SLURM was not told its nodes' memory, and refuses to give any.
+ranks_that_fit() {
+    about_partition '%N %c %m' --Node | awk -v need="$1" -v each="${ORW_RANKS_PER_NODE:-0}" -v ranks="$ranks" '
+        seen[$1]++ { next }
+        { fit = int($3 / need); if ($2 < fit) fit = $2; if ($3 > 1) told = 1 }
+        each && fit < (each < ranks ? each : ranks) { next }
+        { all += fit }
+        END { print !NR ? ranks : told ? all + 0 : "unknown" }'
+}
+
+# A quality of service may allow more than the partition.
+check_time_limit() {
+    local asked limit longest=0 seconds
+    [[ " $ORW_SBATCH" != *' -'[tq]* && $ORW_SBATCH != *--time* && $ORW_SBATCH != *--qos* && -z ${SBATCH_QOS:-} ]] || return 0
+    asked=$(seconds_of "$ORW_TIME") || return 0
+    for limit in $(about_partition %l --summarize); do
+        seconds=$(seconds_of "$limit") || return 0 # infinite
+        [ "$seconds" -le "$longest" ] || longest=$seconds
+    done
+    [ "$longest" -eq 0 ] || [ "$asked" -le "$longest" ] ||
+        die "ORW_TIME: found '$ORW_TIME', expected at most the partition's $(human "$longest"): the job would wait for ever ($site_file)"
+}
+
+# ---------------------------------------------------------------- cost
+
+# Of the rows of --cost, on $ranks ranks: jobs, core-seconds, seconds of the longest job and of the longest step, MiB, scores not counted.
+sum_of_jobs() {
+    awk -F '\t' -v ranks="$ranks" '
+        function most(a, b) { return a > b ? a : b }
+        /^#/ || NF != 7 { next }
+        { jobs++; wall = $2 / ranks + $3; all += wall * ranks; longest = most(longest, wall); memory = most(memory, $6); scores += $7 }
+        { step = most(step, most($4, $5 / ranks)) }
+        END { if (jobs) printf "%d %.0f %.0f %.0f %.0f %.0f\n", jobs, all, longest, step, memory, scores }'
+}
+
+# Half as much again as the estimate, if the partition has it. Nothing for a reward's program, of which nothing is known.
+choose_memory() { # choose_memory MIB SCORES
+    local fit
+    [[ $ORW_SBATCH != *--mem* && -z ${SBATCH_MEM_PER_CPU:-}${SBATCH_MEM_PER_NODE:-} ]] || return 0
+    fit=$(ranks_that_fit "$1")
+    [ "$fit" != unknown ] || return 0
+    [ "$fit" -ge "$ranks" ] ||
+        die "$experiment: found $ranks ranks of $1 MiB, expected at most the $fit that the partition's memory holds (--ranks, ORW_RANKS_PER_NODE)"
+    [ "$2" -eq 0 ] || return 0
+    megabytes[$experiment]=$(($1 * 3 / 2 + 128))
+    [ "$(ranks_that_fit "${megabytes[$experiment]}")" -ge "$ranks" ] || megabytes[$experiment]=$1
+}
+
+check_steps() { # check_steps WALL STEP
+    local limit
+    limit=$(seconds_of "$ORW_TIME") || return 0
+    [ "$limit" -gt 0 ] && [ "$1" -gt "$limit" ] && [ "$2" -ge "$ORW_WARNING" ] || return 0
+    die "$experiment: a job outlasts ORW_TIME, and a piece or an update takes $2 s, expected less than the $ORW_WARNING s of ORW_WARNING, in which it is saved (or a smaller parallel.piece, or more --ranks)"
+}
+
+hours() { awk -v s="$1" 'BEGIN { h = s / 3600; printf h < 0.1 ? "%.3f" : h < 10 ? "%.1f" : "%.0f", h }'; }
+cost_row() { printf '# %-20s %5s %5s %10s %12s %12s  %s\n' "$@" | sed 's/ *$//'; }
+
+# An experiment without groups of runs has the seconds that its profile is listed with.
+cost_of_experiment() {
+    local answer answered ranks call jobs=1 seconds wall step=0 memory='' scores=0 sums note=''
+    ask "$experiment" --print-config
+    [ -n "$answer" ] || die "$experiment: no answer to --print-config, expected its configuration"
+    ranks_of
+    ! complete "$experiment" || return 0
+    call_of "$experiment"
+    if sums=$("${call[@]}" --out "$out" --cost 2> /dev/null < /dev/null | sum_of_jobs) && [ -n "$sums" ]; then
+        read -r jobs seconds wall step memory scores <<< "$sums"
+        choose_memory "$memory" "$scores"
+        check_steps "$wall" "$step"
+        [ "$scores" -eq 0 ] || note="and the reward's program, for $scores samples"
+    else
+        [ -n "$own" ] || seconds=$("$root/scripts/profiles.sh" --seconds "$profile" "$experiment")
+        if [ -z "${seconds:-}" ]; then cost_row "$experiment" '?' "$ranks" '?' '?' '?' ''; return; fi
+        wall=$((seconds / ranks)) note="by experiments/profiles.tsv"
+    fi
+    total=$((total + seconds))
+    cost_row "$experiment" "$jobs" "$ranks" "$(hours "$seconds")" "$(human "$wall")" "${memory:-?}" "$note"
+}
+
+# Into $scratch/cost, which is printed before the first job.
+find_cost() {
+    local experiment total=0
+    check_time_limit
+    {
+        cost_row experiment jobs ranks core-hours 'longest job' 'MiB per rank' ''
+        for experiment in $(experiments); do cost_of_experiment; done
+        echo "# $(hours $total) core-hours in all on cores like this one, less for what is already there"
+    } > "$scratch/cost"
+    [ "$(wc -l < "$scratch/cost")" -gt 2 ] || rm "$scratch/cost"
+}
+
+tell_cost() {
+    [ -f "$scratch/cost" ] || return 0
+    cat "$scratch/cost"
+    rm "$scratch/cost"
+}

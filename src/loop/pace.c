@@ -1,0 +1,148 @@
+/* pace.c - long work in pieces. Ranks that work on their own shards take equal steps and meet after each. Where pieces
+ * are dealt, a meeting would make all wait for the slowest, so they meet only for a signal or a checkpoint. */
+#include "pace.h"
+
+#include <math.h>
+
+#include "finetune.h"
+
+enum {
+    NUMBERS = 1 << 15, /* of a piece: 8 images of 32 x 32 x 3, enough for the kernels' full speed */
+    RARELY = 20        /* dealt pieces between two checkpoints, at least */
+};
+
+orw_pace orw_pace_of(const orw_place *place) {
+    return (orw_pace){.comm = place->comm,
+                      .piece = (int)orw_number_of(place->config, "parallel.piece"),
+                      .name = place->directory ? orw_place_name(place) : NULL,
+                      .interval = orw_number_of(place->config, "checkpoint.seconds"),
+                      .saved = orw_seconds()};
+}
+
+void orw_pace_begin(orw_pace *pace, const char *stage, int64_t round) {
+    snprintf(pace->stage, sizeof pace->stage, "%s %lld", stage, (long long)round);
+    pace->told = orw_seconds();
+}
+
+int orw_pace_piece(const orw_pace *pace, size_t D) {
+    int piece = 1;
+    while (2 * (size_t)piece * D <= NUMBERS) piece *= 2;
+    return pace->piece ? pace->piece : piece;
+}
+
+void orw_pace_tell(orw_pace *pace, const char *name, double began, int first, int done, int total) {
+    char what[320];
+    if (!pace->name) return;
+    snprintf(what, sizeof what, "%s: %s, %s", pace->name, pace->stage, name);
+    orw_progress progress = {.what = what, .first = first, .total = total, .started = began, .last = pace->told};
+    orw_progress_update(&progress, done, "");
+    pace->told = progress.last;
+}
+
+/* What the ranks tell each other, summed. */
+enum { FAILED, ASKED, DUE, WORKED, LEFT, NEWS };
+
+static orw_status meet(orw_pace *pace, orw_status mine, int news[NEWS]) {
+    news[FAILED] = mine != ORW_OK;
+    news[ASKED] = orw_signals_asked();
+    news[DUE] = orw_seconds() - pace->saved >= pace->interval;
+    if (orw_comm_size(pace->comm) > 1)
+        ORW_MPI(MPI_Allreduce(MPI_IN_PLACE, news, NEWS, MPI_INT, MPI_SUM, orw_comm_mpi(pace->comm)));
+    if (news[FAILED]) return orw_comm_agree(pace->comm, mine);
+    if (!pace->save || !news[WORKED] || !(news[ASKED] || news[DUE])) return ORW_OK;
+    ORW_CALL(pace->save(pace->context, news[ASKED] > 0));
+    pace->saved = orw_seconds();
+    return ORW_OK;
+}
+
+orw_status orw_pace_pause(orw_pace *pace) {
+    return meet(pace, ORW_OK, (int[NEWS]){[WORKED] = 1});
+}
+
+/* A task under way. */
+typedef struct walk {
+    orw_pace *pace;
+    const orw_task *task;
+    int cuts; /* pieces of a shard */
+    int worked;
+    int before;            /* samples that were done at the start; -1: not known yet */
+    double began, longest; /* longest: of this rank's dealt pieces */
+} walk;
+
+static int first_of(const walk *self, int piece) {
+    return piece / self->cuts * self->task->plan->per_shard + piece % self->cuts * self->task->piece;
+}
+
+static int count_of(const walk *self, int piece) {
+    return first_of(self, piece + 1) - first_of(self, piece);
+}
+
+static bool is_done(const walk *self, int piece) {
+    return self->task->done[first_of(self, piece)] != 0;
+}
+
+static orw_status work_on(walk *self, int piece) {
+    const int first = first_of(self, piece), count = count_of(self, piece);
+    ORW_CALL(self->task->work(self->task->context, first, count));
+    for (int i = first; i < first + count; i++) self->task->done[i] = 1;
+    self->worked += count;
+    return ORW_OK;
+}
+
+static int samples_left(const walk *self, int first, int last) {
+    int left = 0;
+    for (int piece = first; piece < last; piece++) left += is_done(self, piece) ? 0 : count_of(self, piece);
+    return left;
+}
+
+/* Shards that are smaller than a piece are taken several to a step. */
+static orw_status run_own(walk *self) {
+    const orw_task *task = self->task;
+    const int last = task->plan->last * self->cuts, total = task->plan->batch;
+    int next = task->plan->first * self->cuts, left = samples_left(self, next, last);
+    for (;;) {
+        orw_status status = ORW_OK;
+        for (self->worked = 0; next < last && self->worked < task->piece && status == ORW_OK; next++)
+            if (!is_done(self, next)) status = work_on(self, next);
+        left -= self->worked;
+        int news[NEWS] = {[WORKED] = self->worked, [LEFT] = left};
+        ORW_CALL(meet(self->pace, status, news));
+        if (news[LEFT] == 0) return ORW_OK;
+        if (self->before < 0) self->before = total - news[LEFT] - news[WORKED];
+        orw_pace_tell(self->pace, task->name, self->began, self->before, total - news[LEFT], total);
+    }
+}
+
+/* ORW_STOPPED calls the ranks to a meeting. */
+static orw_status take_dealt(void *context, int piece) {
+    walk *self = context;
+    orw_pace *pace = self->pace;
+    if (is_done(self, piece)) return ORW_OK;
+    const double began = orw_seconds();
+    ORW_CALL(work_on(self, piece));
+    const double now = orw_seconds();
+    self->longest = fmax(self->longest, now - began);
+    orw_pace_tell(pace, self->task->name, self->began, self->before, first_of(self, piece + 1),
+                  self->task->plan->batch);
+    const bool due = now - pace->saved >= fmax(pace->interval, RARELY * self->longest);
+    return pace->save && (due || orw_signals_asked()) ? ORW_STOPPED : ORW_OK;
+}
+
+static orw_status run_dealt(walk *self) {
+    const orw_task *task = self->task;
+    const orw_comm *comm = self->pace->comm;
+    const int pieces = task->plan->shards * self->cuts;
+    self->before = task->plan->batch - samples_left(self, 0, pieces);
+    for (;;) {
+        const orw_status status = orw_deal(comm, pieces, take_dealt, self);
+        if (status != ORW_STOPPED) return status;
+        ORW_CALL(orw_merge(comm, (size_t)task->plan->batch, task->done));
+        ORW_CALL(orw_pace_pause(self->pace));
+    }
+}
+
+orw_status orw_pace_run(orw_pace *pace, const orw_task *task) {
+    const int cuts = (task->plan->per_shard - 1) / task->piece + 1;
+    walk self = {.pace = pace, .task = task, .cuts = cuts, .before = -1, .began = orw_seconds()};
+    return task->dealt ? run_dealt(&self) : run_own(&self);
+}

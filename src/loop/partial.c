@@ -1,0 +1,126 @@
+/* partial.c - the finished pieces of a round or an evaluation, as a checkpoint of their own beside the run's. They are
+ * a function of the policy and the settings, so a run that finds none, or those of others, computes them again. */
+#include <inttypes.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "finetune.h"
+#include "orw/local.h"
+
+#define FOLDER "partial"
+
+static orw_status identify(const orw_sample_set *set, orw_checkpoint *checkpoint) {
+    const orw_place *place = set->setup->place;
+    const orw_field *policy = set->policy;
+    const char *sources = place->about ? orw_dictionary_get(place->about, "sources") : NULL;
+    char *text = NULL;
+    if (asprintf(&text, "%ssources = %s\npurpose = %d\nround = %d\npiece = %d\npolicy = %016" PRIx64 "\n",
+                 place->identity, sources ? sources : "unknown", (int)set->purpose, set->batch->round, set->pace->piece,
+                 orw_digest(policy->values, orw_network_size(policy->network) * sizeof(float), 0)) < 0)
+        return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
+    const orw_status status = orw_checkpoint_add_identity(checkpoint, "identity", text);
+    free(text);
+    return status;
+}
+
+static size_t rollout_width(const orw_sample_set *set) {
+    return set->steps ? orw_rollout_width(set->batch->D, set->steps) : 0;
+}
+
+/* Rank 0. */
+static orw_status list(const orw_sample_set *set, const orw_pool *rollouts, orw_checkpoint **checkpoint) {
+    const size_t count = (size_t)set->batch->plan.batch;
+    ORW_CALL(orw_checkpoint_create(checkpoint));
+    ORW_CALL(identify(set, *checkpoint));
+    ORW_CALL(orw_checkpoint_add_floats(*checkpoint, "ledger", set->ledger, set->ledger_size));
+    ORW_CALL(orw_checkpoint_add_floats(*checkpoint, "samples", orw_pool_rows(set->x1), count * set->batch->D));
+    if (!rollouts) return ORW_OK;
+    return orw_checkpoint_add_floats(*checkpoint, "rollouts", orw_pool_rows(rollouts), count * rollout_width(set));
+}
+
+static orw_status open_rollouts(const orw_sample_set *set, orw_pool **rollouts) {
+    return set->steps ? orw_pool_create(set->pace->comm, &set->batch->plan, rollout_width(set), rollouts) : ORW_OK;
+}
+
+/* Those of this rank's samples that are drawn, into the pool or out of it. */
+static void move_rollouts(const orw_sample_set *set, const orw_pool *rollouts, bool into) {
+    const orw_batch *batch = set->batch;
+    for (int i = 0; rollouts && i < batch->local; i++) {
+        float *row = orw_pool_own(rollouts) + (size_t)i * rollout_width(set);
+        if (orw_ledger_row(set, ORW_ROW_DRAWN)[batch->start + i] == 0) continue;
+        if (into)
+            orw_rollout_get(orw_batch_rollout(batch, i), i % batch->plan.per_shard, row);
+        else
+            orw_rollout_put(orw_batch_rollout(batch, i), i % batch->plan.per_shard, row);
+    }
+}
+
+static orw_status write_file(const orw_sample_set *set, const orw_pool *rollouts) {
+    ORW_LOCAL(orw_checkpoint_destroy) orw_checkpoint *checkpoint = NULL;
+    char folder[ORW_PATH], previous[ORW_PATH];
+    ORW_CALL(orw_place_path(set->setup->place, FOLDER, folder, sizeof folder));
+    ORW_CALL(orw_place_path(set->setup->place, FOLDER "/" ORW_CHECKPOINT_PREVIOUS, previous, sizeof previous));
+    ORW_CALL(list(set, rollouts, &checkpoint));
+    ORW_CALL(orw_make_directories(folder));
+    ORW_CALL(orw_checkpoint_save(checkpoint, folder));
+    unlink(previous);
+    return ORW_OK;
+}
+
+orw_status orw_partial_save(orw_sample_set *set) {
+    const orw_comm *comm = set->pace->comm;
+    ORW_LOCAL(orw_pool_destroy) orw_pool *rollouts = NULL;
+    ORW_CALL(orw_merge(comm, set->ledger_size, set->ledger));
+    ORW_CALL(orw_pool_gather(set->x1));
+    ORW_CALL(open_rollouts(set, &rollouts));
+    move_rollouts(set, rollouts, true);
+    if (rollouts) ORW_CALL(orw_pool_gather(rollouts));
+    return orw_comm_agree(comm, orw_comm_rank(comm) == 0 ? write_file(set, rollouts) : ORW_OK);
+}
+
+static bool read_file(const orw_sample_set *set, const orw_pool *rollouts) {
+    ORW_LOCAL(orw_checkpoint_destroy) orw_checkpoint *checkpoint = NULL;
+    char folder[ORW_PATH];
+    bool found = false;
+    return orw_place_path(set->setup->place, FOLDER, folder, sizeof folder) == ORW_OK &&
+           list(set, rollouts, &checkpoint) == ORW_OK && orw_checkpoint_load(checkpoint, folder, &found) == ORW_OK &&
+           found;
+}
+
+static int count_done(const orw_sample_set *set, int row) {
+    int count = 0;
+    for (int i = 0; i < set->batch->plan.batch; i++) count += orw_ledger_row(set, row)[i] != 0;
+    return count;
+}
+
+orw_status orw_partial_load(orw_sample_set *set) {
+    const orw_place *place = set->setup->place;
+    const bool reads = orw_comm_rank(place->comm) == 0;
+    ORW_LOCAL(orw_pool_destroy) orw_pool *rollouts = NULL;
+    char path[ORW_PATH];
+    bool found = reads && orw_place_path(place, FOLDER, path, sizeof path) == ORW_OK && access(path, F_OK) == 0;
+    ORW_CALL(orw_comm_broadcast(place->comm, &found, sizeof found));
+    if (!found) return ORW_OK;
+    ORW_CALL(open_rollouts(set, &rollouts));
+    found = reads && read_file(set, rollouts);
+    ORW_CALL(orw_comm_broadcast(place->comm, &found, sizeof found));
+    if (!found) {
+        orw_sample_set_begin(set, set->policy, set->purpose, set->batch->round); /* it may have been read in part */
+        return ORW_OK;
+    }
+    ORW_CALL(orw_comm_broadcast(place->comm, set->ledger, set->ledger_size * sizeof *set->ledger));
+    ORW_CALL(orw_pool_broadcast(set->x1));
+    if (rollouts) ORW_CALL(orw_pool_broadcast(rollouts));
+    move_rollouts(set, rollouts, false);
+    set->blanked = count_done(set, ORW_ROW_SCORED) == set->batch->plan.batch;
+    orw_log("%s: %s goes on with %d of %d samples drawn, %d scored", place->directory, set->pace->stage,
+            count_done(set, ORW_ROW_DRAWN), set->batch->plan.batch, count_done(set, ORW_ROW_SCORED));
+    return ORW_OK;
+}
+
+void orw_partial_remove(const orw_place *place) {
+    char folder[ORW_PATH];
+    if (orw_comm_rank(place->comm) != 0 || orw_place_path(place, FOLDER, folder, sizeof folder) != ORW_OK) return;
+    orw_place_remove_checkpoints(&(orw_place){.comm = place->comm, .directory = folder});
+    rmdir(folder);
+}

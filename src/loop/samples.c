@@ -1,0 +1,80 @@
+/* samples.c - what holds the samples of a round or of an evaluation. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "finetune.h"
+
+static orw_status open_batch(orw_sample_set *set, int count, int parts) {
+    const orw_finetune_setup *setup = set->setup;
+    const orw_conditions *conditions = &setup->conditions;
+    int height, width, channels, needed = orw_network_condition_width(setup->network);
+    orw_plan plan;
+    orw_network_shape(setup->network, &height, &width, &channels);
+    if (needed && (conditions->count == 0 || conditions->width != needed))
+        return orw_error(ORW_ERR_INPUT, "conditions: found %d of %d integers, expected some of %d, as the %s takes",
+                         conditions->count, conditions->width, needed, orw_network_kind(setup->network));
+    ORW_CALL(orw_plan_make(setup->place->comm, count, orw_config_int(setup->place->config, "parallel.shards"), &plan));
+    ORW_CALL(orw_batch_create(&plan, (size_t)height * (size_t)width * (size_t)channels, &set->batch));
+    free(set->batch->x1);
+    set->batch->x1 = NULL;
+    ORW_CALL(orw_batch_set_conditions(set->batch, conditions, 0));
+    ORW_CALL(orw_batch_set_parts(set->batch, parts));
+    set->ledger_size =
+        (size_t)count * (ORW_ROW_SCORED + (size_t)parts * (1 + (size_t)(set->prompts ? set->prompts : 1)));
+    set->ledger = calloc(set->ledger_size, sizeof *set->ledger);
+    if (setup->decoder) set->images = malloc(((size_t)set->batch->local * orw_image_size(setup) + 1) * sizeof(float));
+    if (set->ledger && (set->images || !setup->decoder)) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", count);
+}
+
+orw_status orw_sample_set_open(const orw_finetune_setup *setup, orw_pace *pace, orw_tape *tape, int count, int parts,
+                               int prompts, orw_sample_set *set) {
+    const orw_comm *comm = setup->place->comm;
+    *set = (orw_sample_set){.setup = setup, .pace = pace, .tape = tape, .prompts = prompts};
+    ORW_CALL(orw_comm_agree(comm, open_batch(set, count, parts)));
+    ORW_CALL(orw_pool_create(comm, &set->batch->plan, set->batch->D, &set->x1));
+    set->batch->x1 = orw_pool_own(set->x1);
+    if (setup->decoder || !orw_is_decoded(setup)) return ORW_OK;
+    ORW_CALL(orw_pool_create(comm, &set->batch->plan, orw_image_size(setup), &set->decoded));
+    set->images = orw_pool_own(set->decoded);
+    return ORW_OK;
+}
+
+void orw_sample_set_close(orw_sample_set *set) {
+    if (set->batch) set->batch->x1 = NULL;
+    if (!set->decoded) free(set->images);
+    orw_batch_destroy(&set->batch);
+    orw_pool_destroy(&set->decoded);
+    orw_pool_destroy(&set->x1);
+    free(set->ledger);
+    *set = (orw_sample_set){0};
+}
+
+void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purpose purpose, int round) {
+    memset(set->ledger, 0, set->ledger_size * sizeof *set->ledger);
+    set->blanked = false;
+    set->policy = policy;
+    set->purpose = purpose;
+    set->batch->round = round;
+}
+
+float *orw_ledger_row(const orw_sample_set *set, int row) {
+    return set->ledger + (size_t)row * (size_t)set->batch->plan.batch;
+}
+
+orw_status orw_fill_row(const orw_sample_set *set, int row, const char *name,
+                        orw_status (*work)(void *context, int first, int count), void *context) {
+    const orw_batch *batch = set->batch;
+    ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = name,
+                                                 .plan = &batch->plan,
+                                                 .piece = orw_pace_piece(set->pace, batch->D),
+                                                 .done = orw_ledger_row(set, row),
+                                                 .work = work,
+                                                 .context = context}));
+    return orw_merge(set->pace->comm, (size_t)batch->plan.batch, orw_ledger_row(set, row + 1));
+}
+
+void orw_forget_scores(orw_sample_set *set) {
+    float *first = orw_ledger_row(set, ORW_ROW_SCORED);
+    memset(first, 0, (set->ledger_size - (size_t)(first - set->ledger)) * sizeof *first);
+}

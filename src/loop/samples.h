@@ -1,0 +1,76 @@
+/* samples.h - private: the samples of a round or of an evaluation, and all that is computed of each by itself. */
+#ifndef ORW_LOOP_SAMPLES_H
+#define ORW_LOOP_SAMPLES_H
+
+#include "orw/loop.h"
+#include "orw/private/pool.h"
+#include "pace.h"
+
+/* Rows of the ledger, a number per sample each. Behind a row of orw_task's `done` stands that of its results. Behind
+ * the last come a row of `done` for each part of the reward, and the scores. */
+enum {
+    ORW_ROW_DRAWN,
+    ORW_ROW_EVALUATIONS, /* of the policy, to draw the sample */
+    ORW_ROW_BROKEN,      /* 1: it was not finite when it was drawn */
+    ORW_ROW_RATIO,
+    ORW_ROW_DISTANCE = ORW_ROW_RATIO + 2,
+    ORW_ROW_TRAJECTORY = ORW_ROW_DISTANCE + 2,
+    ORW_ROW_SCORED = ORW_ROW_TRAJECTORY + 2
+};
+
+typedef struct orw_sample_set {
+    const orw_finetune_setup *setup;
+    orw_pace *pace;
+    orw_tape *tape;
+    orw_batch *batch; /* its x1 lies in `x1` */
+    int prompts;      /* every sample is scored under so many; 0: under its own */
+    int steps;        /* of the rollouts that the batch keeps; 0: none */
+    orw_pool *x1;
+    /* Where samples are latents or rows of a table: this rank's images of them. They lie in `decoded`, except beside a
+     * decoder of its own file, whose images may not fit into one node. */
+    float *images;
+    orw_pool *decoded;
+    /* Each number is set by one rank, and is 0 on the others until it is merged. */
+    float *ledger;
+    size_t ledger_size;
+    bool blanked; /* samples that are left out may have become zeros */
+    /* What was drawn: with the place's identity, it tells whether saved samples are these. */
+    const orw_field *policy;
+    orw_purpose purpose;
+} orw_sample_set;
+
+/* For `count` samples of the setup's network, under its conditions, with so many scores each. Borrows all three; close
+ * it after a failure too. Collective. */
+orw_status orw_sample_set_open(const orw_finetune_setup *setup, orw_pace *pace, orw_tape *tape, int count, int parts,
+                               int prompts, orw_sample_set *set);
+void orw_sample_set_close(orw_sample_set *set);
+/* Nothing is done yet. `policy` is borrowed. */
+void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purpose purpose, int round);
+float *orw_ledger_row(const orw_sample_set *set, int row);
+/* A pass of the network over all samples, whose `done` is this row. Afterwards every rank has the results, which `work`
+ * writes into the next one. Collective. */
+orw_status orw_fill_row(const orw_sample_set *set, int row, const char *name,
+                        orw_status (*work)(void *context, int first, int count), void *context);
+void orw_forget_scores(orw_sample_set *set);
+
+/* ---- draw.c ---- */
+
+/* The noise x[count, D] that samples [first, first + count) are carried from, and their streams behind it. */
+void orw_draw_noise(uint64_t seed, orw_purpose purpose, int round, int first, int count, size_t D, orw_stream *stream,
+                    float *x);
+/* batch->x1, and the batch's rollouts where it keeps them; all samples are in set->x1 afterwards. Collective. */
+orw_status orw_draw_samples(orw_sample_set *set, const orw_sampler *sampler, uint64_t seed, bool clamp);
+int64_t orw_draw_evaluations(const orw_sample_set *set); /* of the policy, summed over samples */
+/* All that a rollout knows of its sample j, as a row of so many floats, and back. */
+size_t orw_rollout_width(size_t D, int capacity);
+void orw_rollout_get(const orw_rollout *rollout, int j, float *row);
+void orw_rollout_put(orw_rollout *rollout, int j, const float *row);
+
+/* ---- partial.c: what is done of a set, in the place's folder partial/. Collective. ---- */
+
+orw_status orw_partial_save(orw_sample_set *set);
+/* After _begin. What is missing, damaged or of other samples is passed over: all of it can be computed again. */
+orw_status orw_partial_load(orw_sample_set *set);
+void orw_partial_remove(const orw_place *place);
+
+#endif
