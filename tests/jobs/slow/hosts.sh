@@ -81,7 +81,8 @@ hosts_isolate() { for hosts_name in node1 node2; do bridge -n "orw-$$-head" link
 hosts_run() { # hosts_run HOST COMMAND...: in the working directory
     hosts_pid=$(cat "cluster/$1.pid")
     shift
-    nsenter --target "$hosts_pid" --net --uts --ipc --mount --pid env -C "$PWD" TMPDIR="$hosts_disk" OMPI_MCA_mpi_yield_when_idle=1 "$@"
+    nsenter --target "$hosts_pid" --net --uts --ipc --mount --pid env -C "$PWD" TMPDIR="$hosts_disk" \
+        OMPI_MCA_mpi_yield_when_idle=1 OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1 "$@"
 }
 
 hosts_idle() { [ "$(hosts_run head sinfo -h -o '%D %T' 2> /dev/null)" = '2 idle' ]; }
