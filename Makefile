@@ -9,7 +9,7 @@ BUILD    ?= build
 CC       := mpicc
 PKG      ?= pkg-config
 MODULES  := gsl libpng libjpeg jansson openssl zlib libzip libxxhash libutf8proc
-HDF5      = $(shell PKG='$(PKG)' CC='$(CC)' scripts/hdf5.sh $(1))
+HDF5      = $(shell PKG='$(PKG)' CC='$(CC)' scripts/make/hdf5.sh $(1))
 BLAS     := $(shell $(PKG) --exists openblas 2>/dev/null && echo openblas || echo blas)
 CPPFLAGS := -Iinclude -I$(BUILD)/include -D_GNU_SOURCE $(shell $(PKG) --cflags $(MODULES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
 CFLAGS   := -std=gnu11 -O2 -g -fno-math-errno -fno-trapping-math -ffp-contract=off \
@@ -73,7 +73,7 @@ help:
 	@echo "make faults     let a disk fail at FAULTS=all operations of a small run, each in turn; no result may be wrong"
 	@echo "make sanitize   the tests under the address and undefined-behaviour sanitizers"
 	@echo "make fuzz       each parser under libFuzzer for FUZZ_SECONDS=60 (clang; tests/fuzz/README.md)"
-	@echo "make lint       cppcheck, the order of the modules, clang-format, and all linters on new code (scripts/lint.sh)"
+	@echo "make lint       cppcheck, the order of the modules, clang-format, and all linters on new code (scripts/dev/lint.sh)"
 	@echo "make format     let clang-format lay the sources out"
 	@echo "make clean      remove $(BUILD)/"
 	@echo "./reproduce.sh  the figures; ./reproduce.sh --help"
@@ -137,7 +137,7 @@ $(BUILD)/flags: FORCE
 # What goes into provenance: commit, digests of the sources.
 $(BUILD)/include/orw_build.h: FORCE
 	@mkdir -p $(@D)
-	@scripts/describe-build.sh '$(strip $(CFLAGS))' > $@.new
+	@scripts/make/describe-build.sh '$(strip $(CFLAGS))' > $@.new
 	@cmp -s $@.new $@ && rm $@.new || mv $@.new $@
 $(BUILD)/obj/src/base/provenance.o: $(BUILD)/include/orw_build.h
 FORCE:
@@ -157,11 +157,11 @@ bench: build
 
 # make chaos KILLS=200 SEED=1
 chaos: $(BUILD)/bin/target_image
-	@BUILD=$(BUILD) KILLS=$(or $(KILLS),50) $(if $(SEED),SEED=$(SEED)) scripts/chaos.sh
+	@BUILD=$(BUILD) KILLS=$(or $(KILLS),50) $(if $(SEED),SEED=$(SEED)) scripts/dev/chaos.sh
 
 # make faults FAULTS=100 JOBS=2 SEED=1; without FAULTS all operations, which takes hours
 faults: $(BUILD)/bin/target_image
-	@BUILD=$(BUILD) FAULTS=$(or $(filter-out all,$(FAULTS)),0) JOBS=$(or $(JOBS),1) $(if $(SEED),SEED=$(SEED)) scripts/faults.sh
+	@BUILD=$(BUILD) FAULTS=$(or $(filter-out all,$(FAULTS)),0) JOBS=$(or $(JOBS),1) $(if $(SEED),SEED=$(SEED)) scripts/dev/faults.sh
 
 sanitize:
 	$(MAKE) BUILD=$(BUILD)/sanitize SANITIZE=1 check
@@ -181,7 +181,7 @@ install: build $(if $(filter yes,$(SHARED)),shared)
 	@$(MAKE) --no-print-directory install-built
 install-built:
 	@CC='$(CC)' CFLAGS='$(filter-out -Iinclude -I$(BUILD)/include -D_GNU_SOURCE,$(CPPFLAGS))' LIBS='$(LDLIBS)' VERSION='$(VERSION)' \
-	  BUILD='$(BUILD)' SHARED='$(SHARED)' SONAME='$(SONAME)' scripts/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
+	  BUILD='$(BUILD)' SHARED='$(SHARED)' SONAME='$(SONAME)' scripts/make/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
 # The library's objects once more, position-independent, in a folder of their own: programs are linked statically and stay as fast as they are.
 ifeq ($(filter -fPIC,$(CFLAGS)),)
 shared:
@@ -204,8 +204,8 @@ format:
 # cppcheck does not see that the kernels' unrolled loops run; gcc's -Wmaybe-uninitialized does.
 lint:
 	clang-format --dry-run -Werror $(FORMATTED)
-	scripts/modules.sh
-	scripts/lint.sh
+	scripts/dev/modules.sh
+	scripts/dev/lint.sh
 	cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --enable=warning,portability \
 	  --suppress=missingIncludeSystem --suppress=unknownMacro --suppress='uninitvar:src/tensor/kernels_*.part.h' -Iinclude src experiments
 

@@ -48,7 +48,7 @@ sub profile {
 }
 
 sub page {
-    print "# Published results\n\n<!-- written by scripts/publish-results.sh: do not edit -->\n\n",
+    print "# Published results\n\n<!-- written by scripts/dev/publish-results.sh: do not edit -->\n\n",
         "`./reproduce.sh verify` recomputes these verdicts by [the rules](../../docs/results.md#verdicts); ",
         "`./reproduce.sh figures --published --profile NAME` draws a profile's figures and report.\n";
     profile($_) for grep { -f "$folder/$_/verdicts.tsv" } uniq 'evidence', names_in($folder);

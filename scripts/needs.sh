@@ -46,7 +46,7 @@ needs_met() { # needs_met KIND NAME
         command) command -v "$2" > /dev/null ;;
         module) pkg-config --exists "$2" 2> /dev/null ;;
         header) printf '#include <stdio.h>\n#include <stdint.h>\n#include <%s>\n' "$2" | needs_compiles ;;
-        hdf5) scripts/hdf5.sh --cflags > /dev/null ;;
+        hdf5) scripts/make/hdf5.sh --cflags > /dev/null ;;
         fonts) [ -n "$(find /usr/share/fonts /usr/local/share/fonts "${CONDA_PREFIX:-}/fonts" -iname "$2*.ttf" -print -quit 2> /dev/null)" ] ;;
     esac
 }

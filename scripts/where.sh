@@ -29,7 +29,7 @@ print_version() { # print_version NAME
     if through_orw; then
         "$bin/orw" --version | sed -n "1s/^orw/$1/p"
     else
-        printf '%s %s\n' "$1" "$(scripts/describe-build.sh --version)"
+        printf '%s %s\n' "$1" "$(scripts/make/describe-build.sh --version)"
     fi
 }
 

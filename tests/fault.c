@@ -3,8 +3,8 @@
  * names a file that gets a line for each operation. With ORW_FAULT_LOSES set only writing is an operation, and what
  * fails says that it succeeded.
  *
- * Built as a library and preloaded it strikes whole programs (scripts/faults.sh); compiled into a test (tests/store) it
- * strikes what the test calls, and the test sets fault_at and fault_count itself. */
+ * Built as a library and preloaded it strikes whole programs (scripts/dev/faults.sh); compiled into a test
+ * (tests/store) it strikes what the test calls, and the test sets fault_at and fault_count itself. */
 #include <dlfcn.h>
 #include <errno.h>
 #include <fcntl.h>

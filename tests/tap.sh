@@ -12,7 +12,7 @@
 #   skip REASON                      one check that cannot be made here
 #   skip_all REASON                  none can: ends the script
 #   needs PROGRAM...                 the same unless all of them are installed
-#   has_python MODULE...             does python3 import them? That of scripts/python.sh is put first on the PATH
+#   has_python MODULE...             does python3 import them? That of scripts/dev/python.sh is put first on the PATH
 #   done_testing                     at the end
 
 if [ -f tests/tap.sh ]; then # what a test writes would be taken for the source

@@ -31,7 +31,7 @@ my %EXAMPLE = (
 print <<'END';
 # Published results
 
-<!-- written by scripts/publish-results.sh: do not edit -->
+<!-- written by scripts/dev/publish-results.sh: do not edit -->
 
 `./reproduce.sh verify` recomputes these verdicts; `./reproduce.sh figures --published --profile NAME` draws a profile's figures and report.
 [The manual](../../docs/results.md#verdicts) has the rules, and what each version of them leaves untested.

@@ -23,7 +23,7 @@ orw_status open_scenes(experiment *self) {
     if (self->scenes.nouns == 0) self->scenes.nouns = self->sprites->nouns;
     if (orw_scene_kinds(self->sprites, &self->scenes) < 3)
         return orw_error(ORW_ERR_INPUT,
-                         "scenes.nouns: found %d, expected at least 3: readers learn from a third, wrong one",
+                         "scenes.nouns: found %d, expected at least 3: reward networks learn from a third, wrong one",
                          self->scenes.nouns);
     ORW_CALL(orw_scene_check(self->sprites, &self->scenes));
     if (orw_scene_of_cubes(&self->scenes)) {

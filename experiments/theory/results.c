@@ -1,4 +1,20 @@
 /* results.c - results/run.h5: written once, and printed again where nothing has changed. */
+
+/* When a check holds.
+ * A check allows four standard errors plus the error of finite training. That error comes from a control with w = 1
+ * and the same budget, whose exact answer is known:
+ *
+ * - total variation: the control's, or its density error applied to the target, whichever is larger
+ * - mean: the control's error, plus the expected shift times its relative error of variance
+ * - variance, precision: the expected value times that relative error
+ * - T3: the control's error, scaled by the weights' noise, plus that of a direct fit to the minimiser
+ * - W2: twice the control's, net of sampling error
+ * - T7: the control's tilt
+ * - bounds, orderings: none
+ *
+ * T3 looks at t < 0.8, beyond which the exact minimiser resolves single samples.
+ * A theoretical round spans theory.draws batches from one v_old. Gradients are not clipped, since that would trim
+ * the heavy weights. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -4,13 +4,21 @@
 #define ORW_SECTIONS_H
 
 #define OPTIMISER_OPTIONS(section, stage, rate, warmup, clip, weight_decay, beta2, final_share)                        \
-    {section ".rate", ORW_REAL, "", rate, 0, 1, NULL, "learning rate of AdamW", stage},                                \
+    {section ".rate", ORW_REAL, "", rate, 0, 1, NULL, "learning rate (lr)", stage},                                    \
         {section ".warmup", ORW_INT, "updates", warmup, 0, 1e9, NULL, "linear warm-up", stage},                        \
-        {section ".clip", ORW_REAL, "", clip, 0, 1e9, NULL, "largest gradient norm; 0: no clipping", stage},           \
+        {section ".clip",                                                                                              \
+         ORW_REAL,                                                                                                     \
+         "",                                                                                                           \
+         clip,                                                                                                         \
+         0,                                                                                                            \
+         1e9,                                                                                                          \
+         NULL,                                                                                                         \
+         "largest gradient norm (max_grad_norm); 0: no clipping",                                                      \
+         stage},                                                                                                       \
         {section ".weight_decay", ORW_REAL, "", weight_decay, 0, 1, NULL, "decoupled weight decay", stage},            \
         {section ".beta2", ORW_REAL, "", beta2, 0, 0.99999, NULL, "decay of Adam's second moment", stage}, {           \
         section ".final_share", ORW_REAL, "", final_share, 0, 1, NULL,                                                 \
-            "share of the rate that is left after cosine decay; 1: constant rate", stage                               \
+            "learning rate schedule: the share left after cosine decay (min_lr_ratio); 1: constant", stage             \
     }
 
 #define TIME_OPTIONS(section, stage, what)                                                                             \

@@ -29,7 +29,7 @@ static const char usage[] =
     "  sd3_medium.safetensors       the same as Stability AI publishes it, in one file\n"
     "\n"
     "The network is built from the file's metadata: model = torchcfm.UNetModelWrapper, in_channels, height, width,\n"
-    "num_channels, num_res_blocks and whatever differs from TorchCFM's defaults (all keys: docs/models.md). "
+    "num_channels, num_res_blocks and whatever differs from TorchCFM's defaults (all keys: orw/model.h). "
     "Tensors have\n"
     "their state_dict names. Which weights these are, the last ones or their moving average (EMA), is\n"
     "decided where the file is made: TorchCFM's .pt holds both, net_model and ema_model, and samples come from the "

@@ -32,7 +32,7 @@ static const command commands[] = {
     {"distance", orw_cli_distance, "are samples still images? How far they are from real ones of such rewards"},
     {"alike", orw_cli_alike, "samples against real images of the classes that they show"},
     {"judge", orw_cli_judge, "how varied images are and what they show, by DINOv2"},
-    {"probe", orw_cli_probe, "teach that judge the classes of a data set"},
+    {"probe", orw_cli_probe, "train a linear probe on that judge's features"},
     {"reward", orw_cli_reward,
      "what a training loop will meet in a reward: range, repeatability, time, weights by tau"},
     {"watch", orw_cli_watch, "runs while they are computed: progress and curves in a terminal"},

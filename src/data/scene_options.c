@@ -43,7 +43,7 @@
          0,                                                                                                            \
          1,                                                                                                            \
          NULL,                                                                                                         \
-         "0: objects stand in fixed places; 1: as far off as there is room",                                           \
+         "0: objects stand at fixed positions; 1: as far off as they fit",                                             \
          looks},                                                                                                       \
         {section ".flip",                                                                                              \
          ORW_REAL,                                                                                                     \

@@ -14,7 +14,8 @@ static void product(int n, const float *a, const float *b, float *c) {
 }
 
 /* Newton and Schulz's iteration X <- (a + b X X' + c (X X')^2) X with Muon's coefficients. It runs on X X' alone and
- * gathers the factors: a convolution's matrix is nine times as long as it is wide. */
+ * gathers the factors: a convolution's matrix is nine times as long as it is wide. Unlike the published code it starts
+ * from X / sqrt(|X X'|), not X / |X| (Frobenius norms), so small singular values come nearer to 1. */
 void orw_orthogonalise(int rows, int columns, const float *x, float *out, float *room) {
     const float a = 3.4445f, b = -4.7750f, c = 2.0315f;
     const bool wide = rows <= columns;

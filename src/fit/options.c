@@ -25,7 +25,8 @@ const orw_option orw_pretrain_options[] = {
     {"pretrain.seed", ORW_INT, "", "1", 0, 2147483647, NULL, "seed of the initial weights, the data order, t and x0",
      ORW_STAGE_BASE},
     {"pretrain.ema", ORW_REAL, "", "0.999", 0, 0.99999999, NULL,
-     "decay of the weights' moving average, which is kept; after n updates (1 + n) / (10 + n) at most", ORW_STAGE_BASE},
+     "decay of the weights' moving average (EMA), which is kept; after n updates (1 + n) / (10 + n) at most",
+     ORW_STAGE_BASE},
     {"pretrain.flip", ORW_BOOL, "", "false", 0, 0, NULL, "mirror half of the images", ORW_STAGE_BASE},
     {"pretrain.coupling", ORW_CHOICE, "", "independent", 0, 0, "independent|optimal",
      "how noise and images are paired; optimal: exact minibatch optimal transport within each shard and condition, for "
@@ -56,13 +57,14 @@ const orw_option orw_pretrain_options[] = {
      "with a teacher: each block of batches is learnt so often, and the teacher is asked once for it",
      ORW_STAGE_LATER ORW_STAGE_BASE},
     {"pretrain.block", ORW_INT, "batches", "32", 1, 1e6, NULL,
-     "with passes: the length of a block, whose answers stay in memory. A student learns a short one by heart",
+     "with passes: the length of a block, whose answers stay in memory. A student memorises a short one",
      ORW_STAGE_LATER ORW_STAGE_BASE},
     {"pretrain.mirror", ORW_BOOL, "", "false", 0, 0, NULL,
      "with passes: every second pass has the points and the teacher's answers mirrored, left and right",
      ORW_STAGE_LATER ORW_STAGE_BASE},
     {"pretrain.optimiser", ORW_CHOICE, "", "adamw", 0, 0, "adamw|muon",
-     "muon: weight matrices move along their orthogonalised momentum, all else by AdamW, at one rate (docs/models.md)",
+     "muon: weight matrices move along their orthogonalised momentum, all else by AdamW, at one learning rate "
+     "(docs/models.md)",
      ORW_STAGE_LATER ORW_STAGE_BASE},
     {"pretrain.log", ORW_INT, "updates", "50", 1, 1e9, NULL, "between rows of the metrics", ORW_STAGE_BASE},
     OPTIMISER_OPTIONS("pretrain", ORW_STAGE_BASE, "1e-3", "100", "1", "0", "0.999", "0.05"),
@@ -87,7 +89,8 @@ const orw_option orw_finetune_options[] = {
     {"finetune.batch", ORW_INT, "samples", "64", 1, 1e6, NULL, "global batch: samples drawn and scored per round",
      ORW_STAGE_FINETUNE},
     {"finetune.minibatch", ORW_INT, "samples", "0", 0, 1e6, NULL,
-     "each update takes so many of the round's samples, chosen by weight: the same gradient in expectation, and far "
+     "each update takes so many of the round's samples, chosen by weight (importance sampling): the same gradient in "
+     "expectation, and far "
      "cheaper where few samples have the weight. A multiple of parallel.shards, up to finetune.batch; 0: all of them",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.relabel", ORW_BOOL, "", "false", 0, 0, NULL,
@@ -113,7 +116,8 @@ const orw_option orw_finetune_options[] = {
      "interval at which the sampling policy v_old is refreshed from the trained one, at the end of a round",
      ORW_STAGE_FINETUNE},
     {"behaviour.ema", ORW_REAL, "", "0.95", 0, 0.99999999, NULL,
-     "decay per update of the moving average of the policy that becomes v_old and is evaluated; 0: the policy itself",
+     "decay per update of the moving average (EMA) of the policy that becomes v_old and is evaluated; 0: the policy "
+     "itself",
      ORW_STAGE_FINETUNE},
     {"evaluate.every", ORW_INT, "rounds", "10", 1, 1e9, NULL,
      "evaluation interval; a run is also evaluated at its start and end", ORW_STAGE_FINETUNE},

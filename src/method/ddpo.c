@@ -12,4 +12,4 @@ const orw_option orw_ddpo_options[] = {
     {.key = NULL}};
 
 const orw_method orw_method_ddpo = {
-    .name = "ddpo", .help = "DDPO (Black et al. 2023): REINFORCE on steps left to chance", ORW_POLICY_GRADIENT};
+    .name = "ddpo", .help = "DDPO (Black et al. 2023): REINFORCE on stochastic (SDE) steps", ORW_POLICY_GRADIENT};

@@ -15,6 +15,6 @@ const orw_option orw_flow_grpo_options[] = {
 const orw_method orw_method_flow_grpo = {
     .name = "flow_grpo",
     .help =
-        "Flow-GRPO (Liu et al. 2025), MixGRPO: clipped policy gradient on steps left to chance, alpha the weight of "
+        "Flow-GRPO (Liu et al. 2025), MixGRPO: clipped policy gradient on stochastic (SDE) steps, alpha the weight of "
         "their KL",
     ORW_POLICY_GRADIENT};

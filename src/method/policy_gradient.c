@@ -29,7 +29,7 @@ orw_status orw_open_policy_gradient(orw_method *self, const orw_config *config) 
     if (strcmp(kind, "sde") == 0 && self->own[0] == 0) warn_of_others(self->name, config);
     if (strcmp(kind, "sde") == 0) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
-                     "sampler.kind: found %s, but %s learns from steps that are left to chance: set it "
+                     "sampler.kind: found %s, but %s learns from stochastic (SDE) steps: set it "
                      "to sde",
                      kind, self->name);
 }

@@ -55,7 +55,7 @@ static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape
 }
 
 const orw_metric orw_metric_census = {.name = "census",
-                                      .help = "classes that the judge sees: how many, how surely",
+                                      .help = "classes that the judge sees: how many, and with what confidence",
                                       .columns = columns,
                                       .needs_judge = true,
                                       .measure = measure};

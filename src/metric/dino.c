@@ -16,7 +16,7 @@ const orw_option orw_dino_options[] = {
     {"dino.images", ORW_INT, "images", "1000", 0, 1e6, NULL,
      "metric dino: test images at most, evenly spread; below 2: no distance", STAGE},
     {"dino.probe", ORW_TEXT, "", "auto", 0, 0, NULL,
-     "metric dino: what names classes: cifar10, a file of orw probe, none; auto: cifar10 where it suits", STAGE},
+     "metric dino: the linear probe: cifar10, a file of orw probe, none; auto: cifar10 where it suits", STAGE},
     {"dino.class", ORW_TEXT, "", "", 0, 0, NULL, "metric dino: the class that samples should show, such as dog", STAGE},
     {.key = NULL}};
 
@@ -24,9 +24,9 @@ const orw_option orw_dino_options[] = {
     _(dino_distance, "", "squared Frechet distance to test images in the vectors of dino.model", distance)             \
     _(dino_variety, "", "mean of 1 - cosine over all pairs of samples", found.variety)                                 \
     _(dino_class_variety, "", "the same among samples of dino.class, or else of equal class", found.class_variety)     \
-    _(dino_classes, "", "exp(entropy) of the classes that the probe names", found.classes)                             \
-    _(dino_sure, "", "share of samples that it names with a probability of 0.9 or more", found.sure)                   \
-    _(dino_share, "", "share of samples that it names dino.class", found.share)
+    _(dino_classes, "", "exp(entropy) of the classes that the probe predicts", found.classes)                          \
+    _(dino_sure, "", "share of samples classified with p >= 0.9", found.sure)                                          \
+    _(dino_share, "", "share of samples classified as dino.class", found.share)
 static const orw_column columns[] = {DINO(ORW_COLUMN){.name = NULL}};
 
 typedef struct dino {

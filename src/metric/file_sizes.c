@@ -135,6 +135,6 @@ static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape
 
 const orw_metric orw_metric_file_sizes = {
     .name = "file_sizes",
-    .help = "bytes as JPEG files, and what small files cost: blanks, distances, things named surely",
+    .help = "bytes as JPEG files, and what small files cost: blanks, distances, the share classified with p >= 0.9",
     JUDGED,
     .close = orw_judged_close};

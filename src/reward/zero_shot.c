@@ -16,15 +16,17 @@ static orw_status check(const orw_reward_host *host, const char *argument) {
                          "zero_shot needs captions of classes, \"an image of a dog\", and those here are "
                          "others");
     if (orw_config_has(host->config, key) && !orw_config_bool(host->config, key))
-        return orw_error(ORW_ERR_INPUT, "zero_shot: %s = false, expected true: the encoder has to know denials", key);
+        return orw_error(ORW_ERR_INPUT, "zero_shot: %s = false, expected true: the encoder has to know negated prompts",
+                         key);
     return ORW_OK;
 }
 
 static orw_status open(orw_reward *self, const orw_reward_host *host, const char *argument) {
     (void)host, (void)argument;
     if (orw_dual_encoder_denies(self->with->network)) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "zero_shot: found a dual encoder that knows no denials, expected one trained with "
-                                    "class_encoder.denials = true");
+    return orw_error(ORW_ERR_INPUT,
+                     "zero_shot: found a dual encoder that knows no negated prompts, expected one trained with "
+                     "class_encoder.denials = true");
 }
 
 /* Captions, and behind them their denials. */
@@ -55,7 +57,7 @@ static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored
 
 const orw_reward orw_reward_zero_shot = {.name = "zero_shot",
                                          .help = "probability, by a dual encoder, of a class's caption against its "
-                                                 "denial",
+                                                 "negated prompt",
                                          .model = "dual_encoder",
                                          .captions = true,
                                          .check = check,

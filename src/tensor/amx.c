@@ -7,7 +7,7 @@
  * deep (144 KB, for the second-level cache), meets 32 outputs at a time, whose weights (18 KB) fit the first-level one.
  * convolve_weights sums over pixels: a band's gradients are made pairs once for up to MOST_OUTPUTS outputs, and meet
  * two terms at a time, whose tiles must be transposed.
- * Verified in emulation (scripts/emulate.sh), not timed.
+ * Verified in emulation (scripts/dev/emulate.sh), not timed.
  *
  * Tiles are configured in each call and released at its end, so that nothing else need know of them. */
 #include "bfloat16.h"

@@ -52,7 +52,7 @@ PATH=$PWD/tools:$PATH "$ORW_ROOT/analysis/steps.pl" export judge --out out && cm
 report $? "verdicts need no gnuplot"
 rm tools/gnuplot
 
-run "$ORW_ROOT/scripts/publish-results.sh" out --profile quick --to public
+run "$ORW_ROOT/scripts/dev/publish-results.sh" out --profile quick --to public
 is "$status $(cmp expected public/quick/verdicts.tsv)" "0 " "the published tables give the same verdicts: $err"
 like "$(cat public/README.md)" '^| C4 .* | \*\*inconclusive\*\*, with normalised weights' "which their page has"
 run "$ORW_ROOT/scripts/verify-published.sh" public

@@ -1,10 +1,10 @@
-# describe_build.t - what scripts/describe-build.sh says of a tree: its commit, and the digests of the sources.
+# describe_build.t - what scripts/make/describe-build.sh says of a tree: its commit, and the digests of the sources.
 . "$ORW_ROOT/tests/tap.sh"
 needs git
 
 export GIT_CONFIG_GLOBAL=/dev/null GIT_CONFIG_SYSTEM=/dev/null GIT_AUTHOR_NAME=a GIT_AUTHOR_EMAIL=a@b GIT_COMMITTER_NAME=a GIT_COMMITTER_EMAIL=a@b
 unset GIT_DIR GIT_WORK_TREE
-describe="$ORW_ROOT/scripts/describe-build.sh"
+describe="$ORW_ROOT/scripts/make/describe-build.sh"
 tree() { # tree DIR: a small tree of our shape
     mkdir -p "$1/src/base" "$1/src/cli" "$1/include/orw" "$1/experiments/one" "$1/experiments/two" "$1/tests/base"
     for file in src/base/provenance.c src/cli/main.c include/orw/base.h experiments/one/main.c experiments/two/main.c tests/base/test_a.c \

@@ -1,7 +1,7 @@
-# peer.t - scripts/peer.py: what it says where there is no PyTorch, refusals, and where there is one a row with the ratio.
+# peer.t - scripts/dev/peer.py: what it says where there is no PyTorch, refusals, and where there is one a row with the ratio.
 . "$ORW_ROOT/tests/tap.sh"
 needs python3
-peer=$ORW_ROOT/scripts/peer.py
+peer=$ORW_ROOT/scripts/dev/peer.py
 tab=$(printf '\t')
 
 mkdir without

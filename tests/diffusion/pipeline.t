@@ -53,6 +53,6 @@ unlike "$("$orw" info tiny)" "$tuned" "which are not the base model's"
 if "$python" -c "import importlib.util as u, sys; sys.exit(not u.find_spec('diffusers'))" 2> /dev/null; then
     is "$("$python" "$here/theirs.py" draw tuned 2> their.err)" "(1, 8, 8, 3)" "a DDPMPipeline runs it"
 else
-    skip "$python has no diffusers: scripts/oracles.sh installs it"
+    skip "$python has no diffusers: scripts/dev/oracles.sh installs it"
 fi
 done_testing

@@ -16,7 +16,7 @@ runs() { "$BUILD/bin/orw" run "$from/$1.conf" --runs | wc -l; }
 is "$(runs airfoils) $(runs xfoil)" "12 1" "three alphas and offline have three seeds each; XFOIL rewards one run"
 
 if ! has_python numpy; then
-    skip "the shapes need NumPy (scripts/python.sh)"
+    skip "the shapes need NumPy (scripts/dev/python.sh)"
     done_testing
 fi
 mkdir code && cp "$from"/*.py code

@@ -5,7 +5,7 @@
 needs h5diff mpirun bash
 KILLS=8 CHAOS=$PWD/chaos
 export KILLS CHAOS
-ordeal chaos.sh "eight kills, and every run ended with the same results" "^8 kills, [1-9][0-9]* complete runs" "all of them were made"
-KILLS=many run "$ORW_ROOT/scripts/chaos.sh"
+ordeal dev/chaos.sh "eight kills, and every run ended with the same results" "^8 kills, [1-9][0-9]* complete runs" "all of them were made"
+KILLS=many run "$ORW_ROOT/scripts/dev/chaos.sh"
 is "$status" 2 "a number of kills that is none is refused"
 done_testing

@@ -1,5 +1,5 @@
 # models.t - base models that come with the source: made again bit for bit, found by their bare name, refused where they are missing,
-# damaged, or of other data; and taken into data/models by scripts/publish-model.sh.
+# damaged, or of other data; and taken into data/models by scripts/dev/publish-model.sh.
 . "$ORW_ROOT/tests/tap.sh"
 
 orw=$BUILD/bin/orw
@@ -231,7 +231,7 @@ fails "base.init: .*/given/models/judge.h5 holds a classifier" "nor a judge a fl
 unset ORW_DATA
 mkdir published
 MODELS=$PWD/published OUT=$PWD/measured export MODELS OUT
-publish="$ORW_ROOT/scripts/publish-model.sh"
+publish="$ORW_ROOT/scripts/dev/publish-model.sh"
 options='--set parallel.shards=4 --set evaluate.count=16 --set solver.steps=1 --set quality.images=100'
 cat > published/tiny.conf <<'END'
 [model]

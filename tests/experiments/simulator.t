@@ -2,7 +2,7 @@
 # simulator.t - runs on a reward that fails for some samples: they count as the worst, any rank scores, and the bits are the same.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
-has_python numpy h5py || skip_all "no Python with NumPy and h5py: scripts/python.sh makes one"
+has_python numpy h5py || skip_all "no Python with NumPy and h5py: scripts/dev/python.sh makes one"
 needs h5diff
 cat > sim.py << 'END'
 import os

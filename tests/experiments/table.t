@@ -2,7 +2,7 @@
 # table.t - the commands of docs/tables.md, and experiments on tables: units, names, classes, metrics, methods, ranks, a kill, bad input.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
-has_python numpy h5py || skip_all "no Python with NumPy and h5py: scripts/python.sh makes one"
+has_python numpy h5py || skip_all "no Python with NumPy and h5py: scripts/dev/python.sh makes one"
 needs h5diff gnuplot
 orw=$BUILD/bin/orw
 check() { # check NAME LINES: of Python

@@ -1,7 +1,7 @@
 # tutorial.t - every command of docs/start.md, with fewer updates.
 . "$ORW_ROOT/tests/tap.sh"
 own_path=$PATH
-has_python numpy || skip_all "no Python with NumPy: scripts/python.sh makes one"
+has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
 page=$ORW_ROOT/docs/start.md
 
 # blocks LANGUAGE: the lines of the page's blocks of it, one block a file LANGUAGE.N.
@@ -68,6 +68,6 @@ if "$python" -c 'import torch, torchcfm, safetensors' 2> /dev/null; then
     sh -e sh.7 > torch.log 2>&1
     report $? "and what follows: $(tail -n 1 torch.log)"
 else
-    skip "$python has no PyTorch, TorchCFM and safetensors: scripts/oracles.sh installs them"
+    skip "$python has no PyTorch, TorchCFM and safetensors: scripts/dev/oracles.sh installs them"
 fi
 done_testing

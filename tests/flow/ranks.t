@@ -42,7 +42,7 @@ for which in flow_grpo-alpha0.1-seed1 ddpo-alpha0-seed1; do
     like "$one" "^[0-9a-f]\{16\}$" "$which: there is a policy"
     is "$(digest chance2/target_image/runs/$which/policy.h5) $(digest chance3/target_image/runs/$which/policy.h5)" "$one $one" "the same on two and three ranks"
 done
-fails "sampler.kind: found ode, but flow_grpo learns from steps that are left to chance: set it to sde" "without chance: refused" \
+fails "sampler.kind: found ode, but flow_grpo learns from stochastic (SDE) steps: set it to sde" "with the ODE: refused" \
     "$program" "$config" $short --set sweep.orw= --set sweep.flow_grpo=0.1 --out refused
 [ ! -e refused/target_image/base ]
 report $? "before any work"

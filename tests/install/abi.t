@@ -9,15 +9,15 @@ needs perl readelf nm
 export LC_ALL=C
 library=$(grep -o 'liborw\.so\.[0-9][0-9]*' "$ORW_ROOT/Makefile" | sort -u)
 record=$ORW_ROOT/tests/install/$library.abi
-exists "$record" "the interface of $library is recorded (scripts/abi.pl)" || done_testing
-interface() { "$ORW_ROOT/scripts/abi.pl" "$1" "$BUILD" > now; }
+exists "$record" "the interface of $library is recorded (scripts/dev/abi.pl)" || done_testing
+interface() { "$ORW_ROOT/scripts/dev/abi.pl" "$1" "$BUILD" > now; }
 broken() { comm -13 now "$record"; }
 unrecorded() { comm -23 now "$record"; }
 names() { cut -d : -f 1 | xargs; }
 
 interface "$ORW_ROOT/include"
 is "$(broken)" "" "all that $library has promised holds"
-is "$(unrecorded)" "" "all that is public is in the record (scripts/abi.pl include build > tests/install/$library.abi)"
+is "$(unrecorded)" "" "all that is public is in the record (scripts/dev/abi.pl include build > tests/install/$library.abi)"
 
 cp -R "$ORW_ROOT/include" changed
 sed -i 's/^    bool frozen; /    bool frozen, fits_in_padding; /' changed/orw/model.h

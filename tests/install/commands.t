@@ -17,7 +17,7 @@ is "$status" 0 "make install, over an earlier one: $err"
 is "$(find "$share/results" -name older)" "" "whose evidence is gone"
 is "$(find "$share/data/models" -mindepth 1 -type d)" "" "fetched models stay behind"
 : > file
-fails "file: cannot be written, expected a PREFIX of yours" "a prefix that cannot be written" env -C "$ORW_ROOT" scripts/install.sh '' "$here/file/orw"
+fails "file: cannot be written, expected a PREFIX of yours" "a prefix that cannot be written" env -C "$ORW_ROOT" scripts/make/install.sh '' "$here/file/orw"
 
 version=$(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff")
 for program in "$prefix"/bin/* "$ORW_ROOT/reproduce.sh" "$ORW_ROOT/jobs/submit.sh"; do
@@ -46,7 +46,7 @@ cat > expected << 'END'
 theory /there/experiments/theory/smoke.conf --set reward=command:/there/examples/reward.py my/examples/reward.py
 ```
 END
-"$ORW_ROOT/scripts/install-pages.pl" "$share" /there page.md
+"$ORW_ROOT/scripts/make/install-pages.pl" "$share" /there page.md
 is "$(cat "$share/page.md")" "$(cat expected)" "how a page is rewritten"
 
 # ---- what is missing

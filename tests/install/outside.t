@@ -11,9 +11,9 @@ is "$status" 0 "make install: $(tail -n 1 tap.err)"
 mkdir moved && mv "a stage/opt/orw" moved/orw
 orw=$PWD/moved/orw
 share=$orw/share/orw
-(cd "$ORW_ROOT" && BUILD=$BUILD scripts/install.sh "$OLDPWD/" here) 2> said
+(cd "$ORW_ROOT" && BUILD=$BUILD scripts/make/install.sh "$OLDPWD/" here) 2> said
 is "$? $(cat said)" "2 install.sh: PREFIX: found 'here', expected a path that begins with /" "a relative PREFIX is refused"
-(cd "$ORW_ROOT" && BUILD=/nowhere scripts/install.sh "$OLDPWD/none" /usr) 2> said
+(cd "$ORW_ROOT" && BUILD=/nowhere scripts/make/install.sh "$OLDPWD/none" /usr) 2> said
 is "$? $(cat said)" "2 install.sh: /nowhere/bin/orw: not found, expected what \`make build\` makes" "and so is a folder in which nothing was built"
 [ ! -e here ] && [ ! -e none ]
 report $? "with nothing written"

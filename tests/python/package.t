@@ -2,7 +2,7 @@
 # package.t - the Python package on results that are made here.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
-has_python orw tensorboard || skip_all "the Python package is not installed: scripts/python.sh does that"
+has_python orw tensorboard || skip_all "the Python package is not installed: scripts/dev/python.sh does that"
 python3 -c 'import importlib.metadata as m; print(m.version("orw"), *(f for f in m.files("orw") if f.name in ("py.typed", "adapter.py")))' > installed
 is "$(cat installed)" "$(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff") orw/adapter.py orw/py.typed" "pip has installed it, typed, in the suite's version"
 

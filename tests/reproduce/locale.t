@@ -74,8 +74,8 @@ is "$(cmp config.C config.de_DE.UTF-8 2>&1)" "" "and is the same under a German 
 
 # Whatever is started by hand or by a scheduler fixes its locale itself.
 missing=
-for script in reproduce.sh analysis/figures.sh jobs/common.sh jobs/submit.sh data/fetch tests/run scripts/chaos.sh \
-    scripts/same-results.sh scripts/update-readme.sh; do
+for script in reproduce.sh analysis/figures.sh jobs/common.sh jobs/submit.sh data/fetch tests/run scripts/dev/chaos.sh \
+    scripts/same-results.sh scripts/dev/update-readme.sh; do
     grep -q '^export LC_ALL=C' "$ORW_ROOT/$script" || missing="$missing $script"
 done
 is "$missing" "" "every entry point does"

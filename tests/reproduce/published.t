@@ -36,7 +36,7 @@ world() {
     printf '# when\tstage\tprofile\tranks\tseconds\toutcome\nx\trun/target_image\tstandard\t4\t7200\tdone\n' > "$1/times.tsv"
     "$ORW_ROOT/analysis/report.pl" --out "$1" --profile standard --published none
 }
-publish() { "$ORW_ROOT/scripts/publish-results.sh" "$@" --to "$PWD/public"; }
+publish() { "$ORW_ROOT/scripts/dev/publish-results.sh" "$@" --to "$PWD/public"; }
 verify() { "$ORW_ROOT/scripts/verify-published.sh" "$PWD/public"; }
 table() { tar -xzOf public/standard/target_image.tar.gz "target_image/$1"; }
 # change ARCHIVE SED FILE...: within an archive of target_image.
@@ -135,7 +135,7 @@ run publish results --figure target_image/large
 is "$status $(printf '%s' "$err" | grep -c 'expected at most 25000000; largest: ./figures/target_image 26.0 MB')" "2 1" "more than 25 MB is refused, saying what is large"
 is "$(sums)$(find public -name '.*' -type d)" "$before" "and what was published stays as it was"
 truncate -s 3100000 results/figures/target_image/large.png
-run "$ORW_ROOT/scripts/publish-results.sh" results --figure target_image/large --to source/results/published
+run "$ORW_ROOT/scripts/dev/publish-results.sh" results --figure target_image/large --to source/results/published
 like "$status $err" "^2 .* bytes would change, expected at most 3000000" "the source's history grows by 3 MB at most"
 rm results/figures/target_image/large.png
 run publish results --thin 4

@@ -14,22 +14,22 @@ is "$(grep -o '`[a-z_/]*/[a-z_/]*\.[a-z]*`' "$ORW_ROOT/CONTRIBUTING.md" | tr -d 
     [ -f "$ORW_ROOT/$file" ] || echo "$file"
 done)" "" "the files that CONTRIBUTING.md names are there"
 
-is "$(for room in "$ORW_ROOT"/src/*/; do
-    lines=$(wc -l < "$room/README.md") && [ "$lines" -le 45 ] || echo "$room: $lines lines"
-done 2>&1)" "" "every room has a README of a screen"
+is "$(for module in "$ORW_ROOT"/src/*/; do
+    lines=$(wc -l < "$module/README.md") && [ "$lines" -le 45 ] || echo "$module: $lines lines"
+done 2>&1)" "" "every module has a README of a screen"
 
-found=$("$ORW_ROOT/scripts/update-readme.sh" --check 2>&1)
-is "$? $found" "0 " "the page of keys is up to date (else: scripts/update-readme.sh)"
-found=$("$ORW_ROOT/scripts/update-readme.sh" --frob 2>&1)
+found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --check 2>&1)
+is "$? $found" "0 " "the page of keys is up to date (else: scripts/dev/update-readme.sh)"
+found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --frob 2>&1)
 is $? 2 "an unknown argument is refused"
-mkdir -p tree/scripts tree/docs
-cp "$ORW_ROOT/scripts/update-readme.sh" tree/scripts
+mkdir -p tree/scripts/dev tree/docs
+cp "$ORW_ROOT/scripts/dev/update-readme.sh" tree/scripts/dev
 cp -r "$ORW_ROOT/experiments" "$ORW_ROOT/analysis" tree
 cp "$ORW_ROOT/docs/results.md" "$ORW_ROOT/docs/running.md" tree/docs
 sed '$d' "$ORW_ROOT/docs/keys.md" > tree/docs/keys.md
-tree/scripts/update-readme.sh --check > /dev/null 2>&1
+tree/scripts/dev/update-readme.sh --check > /dev/null 2>&1
 is $? 1 "a page that lacks a key is out of date"
-tree/scripts/update-readme.sh
+tree/scripts/dev/update-readme.sh
 is $? 0 "it is written"
 cmp -s tree/docs/keys.md "$ORW_ROOT/docs/keys.md"
 report $? "and is the one that comes with the source"

@@ -2,7 +2,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 export OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1
 needs cc
-has_python numpy || skip_all "no Python with NumPy: scripts/python.sh makes one"
+has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
 for name in examples include data scripts; do ln -s "$ORW_ROOT/$name" "$name"; done
 # The profile that the pages name, with less to train on.
 mkdir -p experiments/target_image
@@ -64,7 +64,7 @@ transformers.Dinov2Model(transformers.Dinov2Config(**size)).save_pretrained("net
     awk '/^#/ { next } $1 == 0 { same = $2 } $1 > 0 && $2 > most { most = $2 } END { exit !(same > 0.999 && most < same) }' tap.out
     report $? "the picture itself is most like it"
 else
-    skip "PyTorch, transformers and Pillow are not installed (scripts/oracles.sh)"
+    skip "PyTorch, transformers and Pillow are not installed (scripts/dev/oracles.sh)"
 fi
 for file in examples/reward.py examples/reward_numpy.py; do
     [ "$(wc -l < "$file")" -lt 40 ]

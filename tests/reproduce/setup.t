@@ -28,7 +28,7 @@ like "$(setup)" "missing: parallel-HDF5;" "HDF5 that pkg-config does not know an
 if [ -n "$h5pcc" ]; then
     ln -s "$h5pcc" bin/h5pcc
     like "$(setup)" "everything needed is there" "what h5pcc knows is there"
-    hdf5() { PKG=$PWD/bin/pkg-config "$ORW_ROOT/scripts/hdf5.sh" "$1"; }
+    hdf5() { PKG=$PWD/bin/pkg-config "$ORW_ROOT/scripts/make/hdf5.sh" "$1"; }
     printf '#include <hdf5.h>\nint main(void) { return H5open() < 0 || H5Pset_fapl_mpio(0, MPI_COMM_NULL, MPI_INFO_NULL) > 0; }\n' > uses.c
     # shellcheck disable=SC2046
     mpicc $(hdf5 --cflags) -o uses uses.c $(hdf5 --libs) && ./uses 2> /dev/null

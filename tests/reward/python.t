@@ -2,7 +2,7 @@
 # python.t - python:FILE.py: what a function is given, what it may return, and how it goes wrong.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
-has_python numpy || skip_all "no Python with NumPy: scripts/python.sh makes one"
+has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
 score() { # score REWARD [OPTION...]: five images
     "$BUILD/bin/orw" score --dataset sprites:1:5 --set data.size=4 --reward "$@"
 }

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # sd3.sh - what the tests of this room share: . "$ORW_ROOT/tests/sd3/sd3.sh" MODULE... finds a Python that has PyTorch and these modules, or
-# skips the whole test. scripts/oracles.sh makes one.
+# skips the whole test. scripts/dev/oracles.sh makes one.
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
 theirs=$BUILD/tests/sd3/test_theirs
@@ -12,7 +12,7 @@ python=${ORW_PYTHON:-$ORW_ROOT/build/oracles/bin/python}
 needs_python() {
     for module in torch safetensors "$@"; do
         "$python" -c "import importlib.util, sys; sys.exit(not importlib.util.find_spec('$module'))" 2> /dev/null ||
-            skip_all "$python has no $module: scripts/oracles.sh installs it"
+            skip_all "$python has no $module: scripts/dev/oracles.sh installs it"
     done
 }
 # python NAME ARGUMENTS...: a part of theirs.py, whose failure is the test's.

@@ -1,6 +1,6 @@
 package compression::claims;
 
-# The verdicts on C3, C4, C5 and C7 from the exported tables of the compression experiment. Rules: docs/results.md.
+# The verdicts on C3, C4, C5 and C7 from the exported tables of the compression experiment. Rules: Orw/Rules.pm.
 
 use strict;
 use warnings;

@@ -1,6 +1,6 @@
 package steering::claims;
 
-# The verdict on C6 from the exported tables of the steering experiment. Rules: docs/results.md.
+# The verdict on C6 from the exported tables of the steering experiment. Rules: Orw/Rules.pm.
 
 use strict;
 use warnings;

@@ -1,6 +1,6 @@
 package steering::photographs;
 
-# The verdict on C6 where DINOv2 judges (evaluate.metrics = dino, experiment.judge = none). Rules: docs/results.md.
+# The verdict on C6 where DINOv2 judges (evaluate.metrics = dino, experiment.judge = none). Rules: Orw/Rules.pm.
 
 use strict;
 use warnings;

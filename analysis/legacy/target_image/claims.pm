@@ -1,6 +1,6 @@
 package target_image::claims;
 
-# The verdicts on C1, C2 and C7 from the exported tables of the target-image experiment. Rules: docs/results.md.
+# The verdicts on C1, C2 and C7 from the exported tables of the target-image experiment. Rules: Orw/Rules.pm.
 
 use strict;
 use warnings;

@@ -1,6 +1,6 @@
 package text_image::claims;
 
-# The verdicts on C8, C9, C10 and C13 from the exported tables of the text-image experiment. Rules: docs/results.md.
+# The verdicts on C8, C9, C10 and C13 from the exported tables of the text-image experiment. Rules: Orw/Rules.pm.
 
 use strict;
 use warnings;

@@ -95,7 +95,8 @@ sub verdict_table {
     my @verdicts = @_;
     return table('verdicts', [ 'claim', 'the paper', 'here', 'verdict', 'reward hacking', 'drift from real images', 'model and budget' ], map {
         [ tag("a href=\"#$_->{experiment}-$_->{claim}\"", $_->{title}), $_->{paper}, $_->{here},
-            tag('div', badge($_->{verdict}), $_->{changes} ? tag('div class=small', "$_->{changes}; $_->{beside}") : ()),
+            tag('div', badge($_->{verdict}), $_->{budget} =~ /\b[12] seeds?\z/ ? tag('div class=small', 'too few seeds') : (),
+                $_->{changes} ? tag('div class=small', "$_->{changes}; $_->{beside}") : ()),
             $_->{hacking} eq 'possible' ? badge('possible') : $_->{hacking} =~ s/\A-\z/–/r, $_->{drift} || '–', tag('span class=small', $_->{budget}) ]
     } @verdicts);
 }
@@ -112,20 +113,20 @@ sub checks_of {
             table('numbers', [ 'role', 'quantity', 'value', 'runs', 'the paper', 'here', 'has to be', 'seeds', '' ],
                 map { [ @$_{qw(role quantity value)}, join(' against ', grep { length } @$_{qw(runs against)}), $_->{paper}, check_cells($_) ] } grep { $_->{n} } @{ $_->{checks} }))
     } @{ $verdict->{cases} };
-    return tag("div id=\"$verdict->{experiment}-$verdict->{claim}\"", tag('h3', "$verdict->{claim}: $verdict->{title}"), @parts);
+    return tag("div id=\"$verdict->{experiment}-$verdict->{claim}\"", tag('h3', "$verdict->{claim}: $verdict->{title} ($verdict->{model})"), @parts);
 }
 
 sub paper_part {
     my ($results, @figures) = @_;
     my @verdicts = @{ $results->{verdicts} };
     my %judged = map { $_->{claim} => 1 } @verdicts;
-    my @missing = grep { !$judged{$_} } map { $_->{id} } @{ $results->{claims} };
+    my @missing = map { $_->{title} } grep { !$judged{ $_->{id} } } @{ $results->{claims} };
     my $drawn = grep { ($_->{first}{about}{'data.train'} // '') =~ /\Acifar10-drawn/ } map { @{ $_->{settings} } } @{ $results->{experiments} };
     my @variate = map { $_->{name} } grep { grep { !uses_paper_loss($_) } @{ $_->{settings} } } grep { !$_->{own} } @{ $results->{experiments} };
     return (tag('p', 'Does ', tag('a href="https://arxiv.org/abs/2502.06061"', 'ORW-CFM-W2 (Fan et al., ICLR 2025)'), ' hold? These verdicts are of the runs in this folder, ',
             "by the paper's loss. Numbers are means over seeds with 95 % intervals; fewer than three seeds decide nothing."),
         @verdicts ? verdict_table(@verdicts) : (),
-        tag('p class=small', 'Reward hacking: does a judge that gives no reward fail to confirm the gain? ', @missing ? 'Not run here: ' . join(', ', @missing) . '. ' : '',
+        tag('p class=small', 'Reward hacking: does a judge that gives no reward fail to confirm the gain? ', @missing ? 'Not run here: ' . join('; ', @missing) . '. ' : '',
             @variate ? "Runs with the control variate or relabelling (@variate) decide no claim. " : '', $drawn ? 'For real photographs, samples of the public model ddpm-cifar10 stand in. ' : '', 'The published evidence is in results/published.'),
         (map { figure($results, $_) } placed('paper', @figures)), folded('Every check', map { checks_of($_) } @verdicts));
 }

@@ -37,7 +37,7 @@ sub worst {
     return $seen{fails} ? 'fails' : $seen{unclear} || $seen{'not tested'} || $seen{'not run'} ? 'open' : 'holds';
 }
 
-# The text of the rows' column `shown`: {} is the mean with its interval, {mean} the mean alone.
+# The text of the rows' column `shown`: {} is the mean with its interval, {mean} the mean alone; equal numbers stand once.
 sub shown {
     my @checks = @_;
     my (@rows, %of);
@@ -45,7 +45,11 @@ sub shown {
         push @rows, $check unless $of{ $check->{_line} };
         push @{ $of{ $check->{_line} } }, $check;
     }
-    my $fill = sub { my ($row, $alone) = @_; join ', ', map { $alone ? short($_->{mean}) : with_interval($_) } @{ $of{ $row->{_line} } } };
+    my $fill = sub {
+        my ($row, $alone) = @_;
+        my @numbers = map { $alone ? short($_->{mean}) : with_interval($_) } @{ $of{ $row->{_line} } };
+        return uniq(@numbers) == 1 ? $numbers[0] : join ', ', @numbers;
+    };
     return join(' ', map { my $row = $_; $row->{shown} =~ s/\{(mean)?\}/$fill->($row, $1)/ger } @rows) =~ s/ ([,;])/$1/gr;
 }
 

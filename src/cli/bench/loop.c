@@ -33,7 +33,7 @@ static const loop_case in_pixels = {
         "evaluate.every=10000000", "samples.every=16", "finetune.updates_per_round=4", NULL},
     .reward = (const char *const[]){"kind", "classifier", "in_channels", "1", "height", "28", "width", "28",
         "channels", "8,16,32", "depth", "2", "pool", "average", NULL}};
-/* The networks of data/models/digits-latent.conf, under the paper's schedule. scripts/peer_latent.py has the same. */
+/* The networks of data/models/digits-latent.conf, under the paper's schedule. scripts/dev/peer_latent.py has the same. */
 static const loop_case in_latents = {
     .shards = 1, .least_rounds = 200,
     .settings = (const char *const[]){"solver.kind=midpoint", "solver.steps=6", "finetune.rate=2e-4", "weight.tau=10",

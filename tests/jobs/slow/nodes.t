@@ -6,7 +6,7 @@
 # shellcheck source=tests/jobs/slow/hosts.sh
 . "$ORW_ROOT/tests/jobs/slow/hosts.sh"
 needs ip bridge unshare nsenter h5diff
-has_python numpy || skip_all "no Python with NumPy: scripts/python.sh makes one"
+has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
 [ "$(id -u)" = 0 ] || skip_all "network namespaces need root"
 trap hosts_stop EXIT
 trap 'exit 130' INT TERM HUP

@@ -1,7 +1,7 @@
 package Orw::Verdicts;
 
 # What the verdicts on sweeps share: runs by method, alpha and seed, intervals held against bounds, lines of the claims' table. Rules:
-# docs/results.md.
+# Rules.pm.
 
 use strict;
 use warnings;

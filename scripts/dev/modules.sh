@@ -3,7 +3,7 @@
 # include/orw of those before it, and, by the objects in BUILD, use their symbols. Nor may anything lie at the top of the source that does
 # not belong there, such as a script's stray output. Prints what does not hold; exit status 1.
 set -eu
-cd "$(dirname "$0")/.."
+cd "$(dirname "$(readlink -f "$0")")/../.."
 order='base parallel data tensor model store flow encoder reward method metric fit reader loop program cli experiments'
 status=0
 

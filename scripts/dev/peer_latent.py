@@ -109,7 +109,7 @@ def time_orw(program: str, seconds: float) -> dict[str, float]:
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--orw", default=os.path.join(os.path.dirname(os.path.abspath(__file__)), "../build/bin/orw"))
+    parser.add_argument("--orw", default=os.path.join(os.path.dirname(os.path.abspath(__file__)), "../../build/bin/orw"))
     parser.add_argument("--compile", action="store_true", help="also try torch.compile")
     parser.add_argument("--seconds", type=float, default=5, help="of each timing")
     parser.add_argument("--turns", type=int, default=5, help="timings of orw and of PyTorch's fastest setting; medians are printed")

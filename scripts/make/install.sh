@@ -35,7 +35,7 @@ install -m 644 include/orw/*.h "$root/include/orw"
 
 # MPI's flags are what its compiler wrapper would add: a program is built by any compiler.
 mpi() { "$CC" -show | tr -s ' ' '\n' | sed 1d | grep -E -e "$1" | tr '\n' ' '; }
-sed -e "s|@VERSION@|$VERSION|; s|@CFLAGS@|$CFLAGS $(mpi '^-[ID]')|; s|@LIBS@|$LIBS $(mpi '^-L|^-l|^-Wl,')|" scripts/orw.pc.in \
+sed -e "s|@VERSION@|$VERSION|; s|@CFLAGS@|$CFLAGS $(mpi '^-[ID]')|; s|@LIBS@|$LIBS $(mpi '^-L|^-l|^-Wl,')|" scripts/make/orw.pc.in \
     > "$root/lib/pkgconfig/orw.pc"
 
 # What serves only to build, test or publish stays behind.
@@ -44,8 +44,7 @@ shared_files() {
         ! -name '*.pyc' ! -path jobs/site.conf
     find data data/models -maxdepth 1 -type f \( -path 'data/models/*' -o -name 'fetch*' -o -name README.md -o -name SHA256SUMS \)
     find experiments -type f ! -name '*.[ch]' ! -name '*.pyc'
-    find scripts -type f | grep -v -E \
-        '^scripts/(__|bochs|busy|chaos|completion|describe-build|emulate|faults|hdf5|install|lint|man\.|oracles|orw\.pc|peer|publish-|python|modules|torment|update-)'
+    find scripts -maxdepth 1 -type f
     printf '%s\n' ./*.md CITATION.cff LICENSE pyproject.toml reproduce.sh | grep -v CONTRIBUTING
     [ -e "$share/orw/jobs/site.conf" ] || echo jobs/site.conf # a site's edits outlive an update
 }
@@ -55,16 +54,16 @@ printf '%s\n' "$files" | xargs -d '\n' cp --parents --remove-destination -t "$sh
 cp tests/install/toy.c "$share/orw/examples"
 chmod -R u=rwX,go=rX "$share/orw" # whatever the umask that the source was fetched under
 # Files with a checksum stay as they are.
-printf '%s\n' "$files" | grep '\.md$' | grep -v -e '^results/' -e '^data/sprites/' | xargs -d '\n' scripts/install-pages.pl "$share/orw" "$ORW_HOME"
+printf '%s\n' "$files" | grep '\.md$' | grep -v -e '^results/' -e '^data/sprites/' | xargs -d '\n' scripts/make/install-pages.pl "$share/orw" "$ORW_HOME"
 
 # Pages and completion are what the programs say of themselves.
-man() { page=$1; shift; scripts/man.sh "$VERSION" "$@" > "$share/man/man1/$page.1"; }
+man() { page=$1; shift; scripts/make/man.sh "$VERSION" "$@" > "$share/man/man1/$page.1"; }
 man orw "online reward-weighted fine-tuning of flow matching" "$orw"
 "$orw" --help | sed -n 's/^  \([a-z][a-z-]*\)  *\(.*\)/\1 \2/p' | while read -r command title; do
     man "orw-$command" "$title" "$orw" "$command"
 done
 for driver in "$@"; do man "$driver" "$("$BUILD/bin/$driver" --help | sed -n '1s/^[^-]*- //p')" "$BUILD/bin/$driver"; done
 completions=$share/bash-completion/completions
-scripts/completion.sh "$BUILD/bin" "$@" > "$completions/orw"
+scripts/make/completion.sh "$BUILD/bin" "$@" > "$completions/orw"
 for driver in "$@"; do ln -sf orw "$completions/$driver"; done # bash looks for the command's name
 echo "installed in $root"

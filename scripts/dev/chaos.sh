@@ -10,13 +10,13 @@
 set -uo pipefail
 export LC_ALL=C # decimal points, one order of names
 unset CDPATH
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
+cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 2
 
 kills=${KILLS:-50}
 seed=${SEED:-$(date +%s)}
 program=${BUILD:-build}/bin/target_image
 name=target_image
-. scripts/torment.sh
+. scripts/dev/torment.sh
 whole_numbers "KILLS=$kills" "SEED=$seed"
 RANDOM=$((seed % 32768))
 if [ "$(id -u)" = 0 ]; then export OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1; fi

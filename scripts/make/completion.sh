@@ -8,16 +8,16 @@ bin=$1
 shift
 options() { grep -o -e '--[a-z][a-z-]*' | sort -u | paste -sd ' ' -; }
 commands=$("$bin/orw" --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' | paste -sd ' ' -)
-profiles=$("$(dirname "$0")/profiles.sh" | paste -sd ' ' -)
+profiles=$("$(dirname "$0")/../profiles.sh" | paste -sd ' ' -)
 operands() {
     case $1 in
         reproduce) "$bin/orw" reproduce --help | sed -n 's/^  \([a-z][a-z]*\) .*/\1/p' | tr '\n' ' ' ;;
         submit) printf '%s ' "$profiles" ;;
-        fetch) printf 'cifar10 '; find "$(dirname "$0")/../data/models" -maxdepth 1 -name '*.files' | sort | sed 's,.*/,,; s/\.files$//' | tr '\n' ' ' ;;
+        fetch) printf 'cifar10 '; find "$(dirname "$0")/../../data/models" -maxdepth 1 -name '*.files' | sort | sed 's,.*/,,; s/\.files$//' | tr '\n' ' ' ;;
     esac
 }
 
-echo '# bash completion of orw and its drivers, written by scripts/completion.sh'
+echo '# bash completion of orw and its drivers, written by scripts/make/completion.sh'
 # _orw_words KEYS WORDS: after --set a key, else one of the words or a file.
 cat <<'END'
 _orw_words() {

@@ -3,7 +3,7 @@
 # (sigma 1, median SECONDS) on each of 512 samples a round. Defaults: 16 ranks, 0.05 s. OPTIONs go to the run; python3 needs NumPy.
 set -eu
 unset CDPATH
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 bin=${BUILD:-$root/build}/bin
 ranks=${1:-16} median=${2:-0.05}
 shift $(($# < 2 ? $# : 2))

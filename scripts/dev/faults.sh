@@ -9,10 +9,10 @@
 #
 # Prints what each failing operation led to, then sums. Status 0: all ended as they should. `make faults` calls it.
 set -uo pipefail
-cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 2
+cd "$(dirname "${BASH_SOURCE[0]}")/../.." || exit 2
 
 program=${BUILD:-build}/bin/target_image
-. scripts/torment.sh
+. scripts/dev/torment.sh
 wanted=${FAULTS:-0}
 jobs=${JOBS:-1}
 seed=${SEED:-$(date +%s)}

@@ -3,7 +3,7 @@
 # where the tests look; elsewhere: ORW_VENV=DIR). Needs the network.
 set -eu
 unset CDPATH
-root=$(cd "$(dirname "$0")/.." && pwd)
+root=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
 where=${1:-$root/build/python}
 die() {
     echo "python.sh: $*" >&2
