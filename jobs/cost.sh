@@ -46,11 +46,17 @@ about_partition() { # about_partition FORMAT [OPTION...]: the fields of FORMAT
 
 partition_size() { about_partition %C --summarize | awk -F / '$4 + 0 > most { most = $4 + 0 } END { if (most) print most }'; }
 
+check_cpus() {
+    local cpus
+    cpus=$(partition_size)
+    [ "$ranks" -le "${cpus:-$ranks}" ] || die "$experiment: found $ranks ranks, expected at most the partition's $cpus CPUs: the job would wait for ever (--ranks)"
+}
+
 # How many ranks of so many megabytes the partition holds; "unknown" where SLURM was not told its nodes' memory, and refuses to give any.
-ranks_that_fit() {
-    about_partition '%N %c %m' --Node | awk -v need="$1" -v each="${ORW_RANKS_PER_NODE:-0}" -v ranks="$ranks" '
+ranks_that_fit() { # ranks_that_fit PER_RANK [PER_NODE]
+    about_partition '%N %c %m' --Node | awk -v need="$1" -v common="${2:-0}" -v each="${ORW_RANKS_PER_NODE:-0}" -v ranks="$ranks" '
         seen[$1]++ { next }
-        { fit = int($3 / need); if ($2 < fit) fit = $2; if ($3 > 1) told = 1 }
+        { fit = $3 > common ? int(($3 - common) / need) : 0; if ($2 < fit) fit = $2; if ($3 > 1) told = 1 }
         each && fit < (each < ranks ? each : ranks) { next }
         { all += fit }
         END { print !NR ? ranks : told ? all + 0 : "unknown" }'
@@ -71,27 +77,32 @@ check_time_limit() {
 
 # ---------------------------------------------------------------- cost
 
-# Of the rows of --cost, on $ranks ranks: jobs, core-seconds, seconds of the longest job and of the longest step, MiB, scores not counted.
+# Of the rows of --cost, on $ranks ranks: jobs, core-seconds, seconds of the longest job and of the longest step, MiB per rank, scores not
+# counted, MiB per node.
 sum_of_jobs() {
     awk -F '\t' -v ranks="$ranks" '
         function most(a, b) { return a > b ? a : b }
-        /^#/ || NF != 7 { next }
+        /^#/ || NF < 7 { next }
         { jobs++; wall = $2 / ranks + $3; all += wall * ranks; longest = most(longest, wall); memory = most(memory, $6); scores += $7 }
-        { step = most(step, most($4, $5 / ranks)) }
-        END { if (jobs) printf "%d %.0f %.0f %.0f %.0f %.0f\n", jobs, all, longest, step, memory, scores }'
+        { step = most(step, most($4, $5 / ranks)); node = most(node, $8) }
+        END { if (jobs) printf "%d %.0f %.0f %.0f %.0f %.0f %.0f\n", jobs, all, longest, step, memory, scores, node }'
 }
 
-# Half as much again as the estimate, if the partition has it. Nothing for a reward's program, of which nothing is known.
-choose_memory() { # choose_memory MIB SCORES
-    local fit
+# Half as much again as the estimate, or the estimate, if the partition has that. A rank may be alone on its node, unless the site says
+# otherwise. Nothing is asked for where a part is unknown: a reward's program, the text encoders of sd3.
+choose_memory() { # choose_memory PER_RANK PER_NODE SCORES
+    local fit together=${ORW_RANKS_PER_NODE:-1} need
     [[ $ORW_SBATCH != *--mem* && -z ${SBATCH_MEM_PER_CPU:-}${SBATCH_MEM_PER_NODE:-} ]] || return 0
-    fit=$(ranks_that_fit "$1")
+    fit=$(ranks_that_fit "$1" "$2")
     [ "$fit" != unknown ] || return 0
     [ "$fit" -ge "$ranks" ] ||
         die "$experiment: found $ranks ranks of $1 MiB, expected at most the $fit that the partition's memory holds (--ranks, ORW_RANKS_PER_NODE)"
-    [ "$2" -eq 0 ] || return 0
-    megabytes[$experiment]=$(($1 * 3 / 2 + 128))
-    [ "$(ranks_that_fit "${megabytes[$experiment]}")" -ge "$ranks" ] || megabytes[$experiment]=$1
+    [[ $3 -eq 0 && $configuration != *$'\n'\[sd3\]* ]] || return 0
+    together=$((ranks % together ? ranks % together : together)) # on the last node
+    need=$(($1 + $2 / together))
+    for need in $((need * 3 / 2 + 128)) $need; do
+        if [ "$(ranks_that_fit "$need")" -ge "$ranks" ]; then megabytes[$experiment]=$need; return; fi
+    done
 }
 
 check_steps() { # check_steps WALL STEP
@@ -106,21 +117,27 @@ cost_row() { printf '# %-20s %5s %5s %10s %12s %12s  %s\n' "$@" | sed 's/ *$//';
 
 # An experiment without groups of runs has the seconds that its profile is listed with.
 cost_of_experiment() {
-    local answer answered ranks call jobs=1 seconds wall step=0 memory='' scores=0 sums note=''
+    local answer answered configuration ranks call jobs=1 seconds wall step=0 memory='' node=0 scores=0 sums note=''
     ask "$experiment" --print-config
     [ -n "$answer" ] || die "$experiment: no answer to --print-config, expected its configuration"
-    ranks_of
+    configuration=$answer
     ! complete "$experiment" || return 0
+    check_time_limit
+    ranks_of
+    check_cpus
     call_of "$experiment"
-    if sums=$("${call[@]}" --out "$out" --cost 2> /dev/null < /dev/null | sum_of_jobs) && [ -n "$sums" ]; then
-        read -r jobs seconds wall step memory scores <<< "$sums"
-        choose_memory "$memory" "$scores"
+    if sums=$("${call[@]}" --out "$out" --cost 2> "$scratch/why" < /dev/null | sum_of_jobs) && [ -n "$sums" ]; then
+        read -r jobs seconds wall step memory scores node <<< "$sums"
+        choose_memory "$memory" "$node" "$scores"
+        memory=$((memory + node))
         check_steps "$wall" "$step"
         [ "$scores" -eq 0 ] || note="and the reward's program, for $scores samples"
     else
+        ask "$experiment" --runs
+        [ -z "$answer" ] || note="; --cost failed, so no memory is asked for: $(sed 's/^orw: error: //' "$scratch/why" | tail -n 1)"
         [ -n "$own" ] || seconds=$("$root/scripts/profiles.sh" --seconds "$profile" "$experiment")
-        if [ -z "${seconds:-}" ]; then cost_row "$experiment" '?' "$ranks" '?' '?' '?' ''; return; fi
-        wall=$((seconds / ranks)) note="by experiments/profiles.tsv"
+        if [ -z "${seconds:-}" ]; then cost_row "$experiment" '?' "$ranks" '?' '?' '?' "${note#; }"; return; fi
+        wall=$((seconds / ranks)) note="by experiments/profiles.tsv$note"
     fi
     total=$((total + seconds))
     cost_row "$experiment" "$jobs" "$ranks" "$(hours "$seconds")" "$(human "$wall")" "${memory:-?}" "$note"
@@ -129,7 +146,6 @@ cost_of_experiment() {
 # Into $scratch/cost, which is printed before the first job.
 find_cost() {
     local experiment total=0
-    check_time_limit
     {
         cost_row experiment jobs ranks core-hours 'longest job' 'MiB per rank' ''
         for experiment in $(experiments); do cost_of_experiment; done

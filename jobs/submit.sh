@@ -325,11 +325,9 @@ ranks_of() { # of the experiment whose configuration is in $answer
     shards=$(printf '%s\n' "$answer" | fewest_shards)
     [ -n "$shards" ] || die "$experiment: no parallel.shards in its configuration, expected a number"
     # Ranks beyond the shards help a reward that is scored in pieces. The programs judge that without the groups.
-    if grep -qE '^(reward *=.*python:|piece *= *[1-9])' <<< "${answer%%$'\n'\[run.*}"; then shards=0; fi
+    if awk '/^\[run\./ { exit } /^\[/ { section = $0 } /^reward *=.*python:/ || section == "[reward]" && /^piece *= *[1-9]/ { dealt = 1 }
+        END { exit !dealt }' <<< "$answer"; then shards=0; fi
     ranks=$((shards > 0 && shards < ORW_RANKS ? shards : ORW_RANKS))
-    local cpus
-    cpus=$(partition_size)
-    [ "$ranks" -le "${cpus:-$ranks}" ] || die "$experiment: found $ranks ranks, expected at most the partition's $cpus CPUs: the job would wait for ever (--ranks)"
 }
 
 submit_experiment() {

@@ -153,6 +153,8 @@ orw_status orw_checkpoint_load(orw_checkpoint *checkpoint, const char *directory
 
 /* The text of the piece "identity" of one checkpoint file. Caller frees. Not collective. */
 orw_status orw_checkpoint_identity(const char *path, char **text);
+/* A piece of one integer in such a file; *value stays as it is where the file lacks it. Not collective. */
+orw_status orw_checkpoint_integer(const char *path, const char *name, int64_t *value);
 /* How two identities, lists of "key = value", differ: "finetune.rate = 1, now 2; ...", the keys of `old` first.
  * *settings: only keys with a section differ, which are settings; others say what a result was made from. Caller frees;
  * NULL: no memory. */

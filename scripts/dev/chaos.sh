@@ -22,7 +22,8 @@ RANDOM=$((seed % 32768))
 if [ "$(id -u)" = 0 ]; then export OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1; fi
 
 take_folder "${CHAOS:-}"
-small_run pretrain.updates=24 classifier_a.updates=16 classifier_b.updates=16 finetune.rounds=8 evaluate.every=4 policies.every=4
+small_run pretrain.updates=24 classifier_a.updates=16 classifier_b.updates=16 finetune.rounds=8 evaluate.every=4 policies.every=4 \
+    checkpoint.seconds=0.2
 
 command -v mpirun > /dev/null || refuse "mpirun: not found"
 launcher=(mpirun)

@@ -1,5 +1,6 @@
 /* encoder.c - an encoder from outside: opened once, asked by many. */
 #include "orw/encoder.h"
+#include "orw/private/pool.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -42,6 +43,7 @@ static void unlist(const resident *gone) {
 static void release(resident *r) {
     if (!r || --r->users > 0) return;
     unlist(r);
+    if (r->own) orw_shareable_bytes -= r->size.kept;
     free(r->own);
     free(r->folder);
     free(r);
@@ -100,6 +102,7 @@ static orw_status place(orw_comm *comm, const orw_safetensors *file, resident *r
     } else {
         r->own = aligned_alloc(64, r->size.kept);
         if (!r->own) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu bytes", r->folder, r->size.kept);
+        orw_shareable_bytes += r->size.kept;
         ORW_CALL(orw_tower_place(&r->tower, file, r->own, true));
     }
     r->next = residents;

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "orw/local.h"
+#include "orw/private/pool.h"
 
 orw_cost *orw_costing;
 static orw_dictionary *known;
@@ -73,7 +74,8 @@ void orw_cost_hold(double bytes) {
     FILE *about = fopen("/proc/self/statm", "r");
     if (about && fscanf(about, "%*f %lf", &pages) != 1) pages = 0;
     if (about) fclose(about);
-    orw_costing->bytes = fmax(orw_costing->bytes, pages * (double)sysconf(_SC_PAGESIZE) + mpi + bytes);
+    const double own = fmax(0, pages * (double)sysconf(_SC_PAGESIZE) - (double)orw_shareable_bytes);
+    orw_costing->bytes = fmax(orw_costing->bytes, own + mpi + bytes);
 }
 
 /* ---------------------------------------------------------------- updates --------------------------------------- */
@@ -98,8 +100,7 @@ static orw_status time_step(const orw_network *network, bool muon, orw_unit_cost
     if (orw_cost_recall(name, unit)) return ORW_OK;
     ORW_LOCAL(orw_optimiser_destroy) orw_optimiser *optimiser = NULL;
     ORW_LOCAL(orw_free)
-    float *values = orw_network_values(network),
-          *gradient = orw_network_values(network), *room = NULL;
+    float *values = orw_network_values(network), *gradient = orw_network_values(network), *room = NULL;
     if (!values || !gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a model of %zu parameters", P);
     ORW_CALL(orw_optimiser_create(P, &optimiser));
     if (muon) ORW_CALL(orw_muon_room(network, &room));

@@ -1,6 +1,7 @@
 /* cost.c - what a run and an evaluation cost, by their counts of each kind of step (orw/private/cost.h). */
 #include "orw/private/cost.h"
 
+#include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -17,6 +18,7 @@ typedef struct trial {
     orw_sample_set set;
     float *gradient, t[MOST], scores[MOST];
     const orw_reward *reward;
+    orw_pace pace;
 } trial;
 
 static orw_tensor *velocity(const trial *self, orw_tape *tape, float *gradient, int count) {
@@ -55,6 +57,7 @@ static orw_status score(void *context, orw_tape *tape, int count) {
 typedef struct units {
     orw_unit_cost forward, train, decode;
     double trained, watched; /* seconds of the rewards */
+    double bytes;            /* the most that drawing, decoding or a reward holds */
     int own[2];              /* so many of each kind are programs of the user's, which a question does not run */
 } units;
 
@@ -75,6 +78,7 @@ static orw_status time_rewards(trial *self, int piece, units *found) {
         else
             ORW_CALL(orw_cost_measure(name, score, self, piece, &unit));
         *(p < rewards->trained ? &found->trained : &found->watched) += unit.seconds;
+        found->bytes = fmax(found->bytes, unit.bytes);
     }
     return ORW_OK;
 }
@@ -96,6 +100,7 @@ static orw_status time_units(trial *self, int piece, int shard, units *found) {
     }
     if (self->set.images)
         ORW_CALL(orw_cost_measure(ORW_FORMAT("decode %s", name), decode, self, piece, &found->decode));
+    found->bytes = fmax(found->forward.bytes, found->decode.bytes);
     return time_rewards(self, piece, found);
 }
 
@@ -148,9 +153,8 @@ static double evaluations_of(const orw_solver *solver) {
 }
 
 static int piece_of(const trial *self, const char *key) {
-    const orw_pace pace = orw_pace_of(self->setup->place);
     const int shard = orw_config_int(self->config, key) / orw_config_int(self->config, "parallel.shards");
-    const int piece = orw_pace_piece(&pace, self->set.batch->D);
+    const int piece = orw_pace_piece(&self->pace, self->set.batch->D);
     return piece < shard ? piece : shard;
 }
 
@@ -174,7 +178,8 @@ static orw_status add_evaluations(trial *self, double times, double trajectories
     orw_costing->divided += times * (count * (draw + rest) + metrics) + trajectories * count * follow;
     orw_costing->uncounted += times * count * (each.own[0] + each.own[1]);
     add_pieces(piece, fmax(fmax(draw, rest), trajectories > 0 ? follow : 0));
-    *bytes = count * numbers * sizeof(float) + piece * each.forward.bytes;
+    orw_costing->update = fmax(orw_costing->update, count * each.decode.seconds + metrics); /* not in pieces */
+    *bytes = count * numbers * sizeof(float) + piece * each.bytes;
     return ORW_OK;
 }
 
@@ -201,9 +206,12 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     orw_costing->uncounted += (rounds * batch * prompts + (local ? updates * learnt : 0)) * each.own[0];
     add_pieces(piece, fmax(draw, fmax(score, weigh)));
     const double learn = each.train.seconds + fixed * each.forward.seconds + (local ? score : 0);
-    const double states = method->point == ORW_POINT_PATH ? 1 : sampler.solver.steps + 2;
-    const double numbers = states * (double)self->set.batch->D + (self->set.images ? (double)orw_image_size(setup) : 0);
-    const double held = batch * numbers * sizeof(float) + fmax(piece, fixed ? shard : 0) * each.forward.bytes;
+    const double D = (double)self->set.batch->D, image = self->set.images ? (double)orw_image_size(setup) : 0;
+    const double rollout = method->point == ORW_POINT_PATH ? 0 : (sampler.solver.steps + 1) * D;
+    /* A checkpoint holds the rollouts a second time. */
+    orw_costing->node_bytes = batch * (D + image + 2 * rollout) * sizeof(float);
+    orw_costing->update = fmax(orw_costing->update, batch * each.decode.seconds);
+    const double held = fmax(piece * each.bytes, fixed ? shard * each.forward.bytes : 0);
     return orw_cost_add_updates(config, "finetune", setup->network, updates,
                                 (orw_unit_cost){learnt * learn, shard * each.train.bytes}, 3, held + evaluation_bytes);
 }
@@ -235,6 +243,13 @@ static void fill(trial *self) {
     for (int i = 0; i < MOST; i++) self->t[i] = 0.5f;
 }
 
+static bool keeps_whole_shards(const orw_place *place) {
+    char path[ORW_PATH];
+    int64_t in_pieces = 0;
+    return orw_place_path(place, ORW_CHECKPOINT, path, sizeof path) == ORW_OK && orw_file_exists(path) &&
+           orw_checkpoint_integer(path, "in_pieces", &in_pieces) == ORW_OK && !in_pieces;
+}
+
 orw_status orw_cost_add_run(const orw_finetune_setup *setup, bool only_evaluated) {
     const double numbers = 1 << 20; /* of the trial's samples */
     const int count = (int)fmax(2, fmin(MOST, numbers / (double)orw_image_size(setup)));
@@ -242,7 +257,8 @@ orw_status orw_cost_add_run(const orw_finetune_setup *setup, bool only_evaluated
     ORW_CALL(orw_config_derive(setup->place->config, (const char *const[]){"parallel.shards=1", NULL}, &one_shard));
     orw_finetune_setup alone = *setup;
     alone.place = &(orw_place){.comm = setup->place->comm, .config = one_shard};
-    trial self = {.setup = setup, .config = setup->place->config};
+    trial self = {.setup = setup, .config = setup->place->config, .pace = orw_pace_of(setup->place)};
+    if (!self.pace.piece && keeps_whole_shards(setup->place)) self.pace.piece = INT_MAX;
     orw_status status = orw_sample_set_open(&alone, NULL, NULL, count, 1, 0, &self.set);
     if (status == ORW_OK) {
         fill(&self);

@@ -73,6 +73,11 @@ static orw_status load(orw_finetune_state *state) {
     ORW_CALL(orw_work_load(&state->work));
     state->resumes = state->evaluations >= 0;
     if (!state->resumes) state->evaluations = 0, state->in_pieces = 1;
+    if (state->sums.updates > 0 && (state->round == state->rounds || state->sums.updates >= state->updates_per_round))
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: was interrupted after %lld updates of round %lld, expected finetune.rounds and "
+                         "finetune.updates_per_round to reach beyond them",
+                         state->setup->place->directory, (long long)state->sums.updates, (long long)state->round + 1);
     if (!state->in_pieces && !state->pace.piece) state->pace.piece = INT_MAX;
     return ORW_OK;
 }

@@ -3,12 +3,15 @@
  * It lives as long as the communicator. Windows are freed collectively, and a rank that unwinds from a failure of its
  * own must not wait for others that know nothing of it. */
 #include "comm.h"
+#include "orw/private/pool.h"
 
 #include <stdint.h>
 #include <stdlib.h>
 #include <sys/statvfs.h>
 
 enum { LINE = 64 };
+
+size_t orw_shareable_bytes;
 
 struct orw_share {
     struct orw_share *next;
@@ -71,6 +74,7 @@ orw_status orw_comm_share(orw_comm *comm, size_t bytes, size_t more, const char 
     *share = (struct orw_share){.next = comm->shares, .window = MPI_WIN_NULL};
     comm->shares = share;
     comm->unshare = unshare;
+    orw_shareable_bytes += bytes;
     if (comm->size > 1) {
         ORW_MPI(MPI_Comm_size(comm->node, &size));
         if (comm->nodes != MPI_COMM_NULL && size > 1) room = node_has_room(bytes);

@@ -146,6 +146,19 @@ static orw_status load(orw_checkpoint *checkpoint, const char *path) {
     return orw_h5_close(file, status);
 }
 
+orw_status orw_checkpoint_integer(const char *path, const char *name, int64_t *value) {
+    piece p = {.type = INTEGERS, .name = (char *)(uintptr_t)name, .data = value, .count = 1};
+    hid_t file, group = H5I_INVALID_HID;
+    ORW_CALL(orw_h5_open(path, "checkpoint", &file));
+    orw_status status = orw_h5_open_group(file, path, "pieces", &group);
+    if (status == ORW_OK && H5Lexists(group, name, H5P_DEFAULT) > 0) {
+        status = check_piece(NULL, group, path, &p);
+        if (status == ORW_OK) status = read_piece(group, path, &p);
+    }
+    if (group >= 0) H5Gclose(group);
+    return orw_h5_close(file, status);
+}
+
 /* ---------------------------------------------------------------- which generation ------------------------------ */
 
 /* No generation can be read. */

@@ -92,7 +92,10 @@ run "$BUILD/bin/orw" run wings.conf --out bare --set reward=python:sim.py:bare -
 check "a function may return None for a call that fails" bare "(failed == (s['rows'][:, 0] > 20000)).all()"
 : > warn
 run "$BUILD/bin/orw" run wings.conf --out warned --set reward=python:sim.py:slow --set finetune.on_nan=worst
-is "$status $(python3 -c "import h5py; print(h5py.File('warned/$run/run.h5')['metrics/unscored_share'][()].max())")" "75 0.0" \
+stopped=$status
+rm warning
+run "$BUILD/bin/orw" run wings.conf --out warned --set reward=python:sim.py:slow --set finetune.on_nan=worst
+is "$stopped $(grep -c 'goes on with .* [1-9][0-9]* scored' tap.err) $(python3 -c "import h5py; print(h5py.File('warned/$run/run.h5')['metrics/unscored_share'][()].max())")" "75 1 0.0" \
     "a warning that srun repeats to every simulator costs no score"
 run "$BUILD/bin/orw" run wings.conf --out none --set reward=python:sim.py:never --set finetune.on_nan=worst
 like "$status $(tail -n 1 tap.err)" "^2 .*none of the 16 samples has a score" "without any score there is no worst"

@@ -147,8 +147,8 @@ like "$err" "warning: .*--comment in ORW_SBATCH is overridden" "which is said to
 
 # ---- the cost comes first
 
-# Of each job: core-seconds, seconds on each rank, longest piece and update, MiB, scores not counted.
-cost() { printf '# job\nmodels\t3600\t0\t1\t1\t100\t0\nrun\t360000\t900\t%s\t%s\t1000\t%s\n' "$1" "$2" "$3" > cost; }
+# Of each job: core-seconds, seconds on each rank, longest piece and update, MiB per rank, scores not counted, MiB per node.
+cost() { printf '# job\nmodels\t3600\t0\t1\t1\t100\t0\nrun\t360000\t900\t%s\t%s\t1000\t%s\t%s\n' "$1" "$2" "$3" "${4:-0}" > cost; }
 asks() { # asks MEMORY NAME OPTION...
     memory=$1 name=$2
     shift 2
@@ -166,6 +166,10 @@ printf 'long* a 8 1\n' > nodes
 asks "" "none where SLURM does not know its nodes' memory"
 printf 'long* a 8 2500\nlong* b 1 2500\n' > nodes
 fails "found 4 ranks of 1000 MiB, expected at most the 3 that" "ranks that do not fit" submit
+cost 10 10 0 3000
+printf 'long* a 8 7000\n' > nodes
+asks "" "what ranks share counts once for each node"
+ORW_RANKS_PER_NODE=4 asks "--mem-per-cpu=1750M --mem-per-cpu=1750M" "and is divided where their number is known"
 rm nodes
 cost 10 10 77
 asks "" "nor for a reward's own program"
@@ -178,6 +182,11 @@ fails "takes 500 s" "an update goes by the ranks" submit --ranks 2
 echo 'long* 4:00:00' > limit
 fails "ORW_TIME: found '08:00:00', expected at most the partition's 4.0 h" "more time than the partition gives" submit
 rm limit cost
+asks "" "an estimate that fails"
+like "$out" "cost failed, so no memory is asked for: .*cost" "is said to"
+more_keys='[parallel]\npiece = 2\n' run submit --ranks 32
+like "$(call 1)" "ntasks=4 " "pieces of samples need no more ranks than shards"
+forget
 
 # ---- refusals: one line, status 2, nothing touched
 

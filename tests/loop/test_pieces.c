@@ -13,7 +13,7 @@ static const char *const settings[] = {"parallel.shards=3", "parallel.piece=3", 
                                        "samples.every=0",   "behaviour.ema=0.5",  NULL};
 
 static int scored, largest; /* samples, by this rank: in all, and in one call */
-static bool out_of_order;
+static bool out_of_order, allow_change;
 
 /* The first coordinate; sample 4 has none, and a sample that was blanked is found out. */
 static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward) {
@@ -56,7 +56,8 @@ static orw_status run(fixture *self, const variant *which, const char *name, dou
     orw_method method;
     for (int i = 0; i < 2 && which->set[i]; i++) fixture_set(self, which->set[i]);
     orw_status status = orw_method_make(which->method, 0.3, self->config, &method);
-    const orw_place place = fixture_place(self, name, "");
+    orw_place place = fixture_place(self, name, "");
+    place.allow_change = allow_change;
     const orw_finetune_setup setup = {.place = &place,
                                       .network = self->network,
                                       .reference = self->reference,
@@ -154,6 +155,20 @@ static void test_damaged(fixture *self) {
        "saved samples that are damaged are drawn again");
 }
 
+/* The second round has begun, and one is asked for. */
+static void test_shortened(fixture *self) {
+    int calls = 0;
+    for (scored = 0; sum_of_ranks(self, scored) < EVALUATED + 2 * BATCH && calls++ < 100;)
+        run(self, variants, "short", NULL);
+    const bool stopped = run(self, variants, "short", NULL) == ORW_STOPPED && fixture_set(self, "finetune.rounds=1");
+    allow_change = true;
+    ok(stopped && run(self, variants, "short", NULL) == ORW_ERR_INPUT &&
+           strstr(orw_error_text(), "1 updates of round 2"),
+       "a run does not end before updates that it has made: %s", orw_error_text());
+    allow_change = false;
+    fixture_set(self, "finetune.rounds=2");
+}
+
 static void test_reference(fixture *self, const double *calm) {
     double row[ORW_EVALUATION_COMMON];
     bool good = run(self, variants, "base", row) == ORW_STOPPED && fixture_set(self, "evaluate.seed=5") &&
@@ -181,6 +196,7 @@ static void tests(fixture *self) {
     if (orw_comm_rank(self->comm) == orw_comm_size(self->comm) - 1) raise(SIGUSR1);
     test_stopped(self, scores);
     test_damaged(self);
+    test_shortened(self);
     test_reference(self, row);
 }
 

@@ -7,7 +7,7 @@
 typedef struct orw_cost {
     double divided, repeated; /* seconds of a core: of work that the ranks divide; that each of them does */
     double piece, update;     /* the longest of each, between which a signal is heeded; ranks divide an update */
-    double bytes;             /* of a rank */
+    double bytes, node_bytes; /* of a rank; of a node, beside those */
     double uncounted;         /* samples that the user's own programs score */
 } orw_cost;
 /* While it is not NULL, training and evaluation add their cost to it, and neither read nor write results. Models that

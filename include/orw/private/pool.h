@@ -15,4 +15,7 @@ float *orw_pool_own(const orw_pool *pool); /* the first row of this rank's shard
 orw_status orw_pool_gather(const orw_pool *pool);
 orw_status orw_pool_broadcast(const orw_pool *pool);
 
+/* Of this process's memory, the weights that the ranks of a node would have in common. */
+extern size_t orw_shareable_bytes;
+
 #endif

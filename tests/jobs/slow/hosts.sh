@@ -87,7 +87,7 @@ hosts_run() { # hosts_run HOST COMMAND...: in the working directory
 
 hosts_idle() { [ "$(hosts_run head sinfo -h -o '%D %T' 2> /dev/null)" = '2 idle' ]; }
 
-# On failure $cluster_why.
+# On failure $cluster_why; status 1 where this machine cannot have them, 2 where they should have started.
 hosts_start() {
     cluster_prepare || return 1
     hosts_disk=$(mktemp -d /tmp/orw-host.XXXXXX)
@@ -95,7 +95,7 @@ hosts_start() {
     hosts_connect 2> cluster/ip.log || { cluster_why="no network namespaces: $(head -n 1 cluster/ip.log)"; return 1; }
     hosts_boot head && hosts_boot node1 && hosts_boot node2 && { cluster_wait hosts_idle || cluster_wait hosts_idle; } && return 0
     cluster_why="its hosts do not start: $(tail -q -n 1 cluster/*.log | paste -sd ' ')"
-    return 1
+    return 2
 }
 
 hosts_stop() {

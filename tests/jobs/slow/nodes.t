@@ -10,7 +10,11 @@ has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes 
 [ "$(id -u)" = 0 ] || skip_all "network namespaces need root"
 trap hosts_stop EXIT
 trap 'exit 130' INT TERM HUP
-hosts_start || skip_all "no cluster: $cluster_why"
+hosts_start
+case $? in
+    1) skip_all "no cluster: $cluster_why" ;;
+    2) report 1 "$cluster_why"; done_testing; exit 1 ;;
+esac
 
 export ORW_RANKS=2 ORW_RANKS_PER_NODE=1 ORW_WARNING=60 ORW_NODE_TIMEOUT=6
 login() { hosts_run head "$@"; }
