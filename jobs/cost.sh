@@ -26,11 +26,11 @@ is_unfetched() {
 
 # A program has missed one download; all that the chain needs are named, if there are more.
 refuse_downloads() {
-    local experiment name missing=() fetch=data/fetch answer answered
+    local other name missing=() fetch=data/fetch answer answered
     ! through_orw || fetch='orw fetch'
     while read -r name; do
         if is_unfetched "$name"; then missing+=("$name"); fi
-    done < <(for experiment in $(experiments); do ask "$experiment" --print-config; inputs_in <<< "$answer"; done | grep . | sort -u)
+    done < <(for other in $(experiments); do ask "$other" --print-config; inputs_in <<< "$answer"; done | grep . | sort -u)
     [ ${#missing[@]} -le 1 ] || die "found none of ${missing[*]}; expected each downloaded by $fetch NAME"
 }
 

@@ -9,7 +9,7 @@ trap 'rm -rf "$out"' EXIT
 printf '# experiment\trun\testimated_s\tmeasured_s\testimated_MiB\tmeasured_MiB\n'
 for config in experiments/*/"$1".conf; do
     experiment=$(basename "${config%/*}")
-    [ "$experiment" != theory ] && ! head -n 1 "$config" | grep -q '^# By request' || continue
+    if [ "$experiment" = theory ] || head -n 1 "$config" | grep -q '^# By request'; then continue; fi
     call=("${BUILD:-build}/bin/${experiment%%-*}" "$config" --out "$out" --quiet)
     read -r run divided repeated _ _ memory _ < <("${call[@]}" --cost | sed -n 2p)
     "${call[@]}" --run "$run" --stage rewards

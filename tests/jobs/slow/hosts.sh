@@ -1,4 +1,4 @@
-# shellcheck shell=sh
+# shellcheck shell=sh disable=SC2034 # cluster_why is read by the test
 # hosts.sh - the SLURM of cluster.sh on three hosts, for root: head, node1 and node2. Each has namespaces of its own for network, name,
 # processes and mounts; the file system is common but for /dev/shm and the folder $hosts_disk. A bridge in head joins them, and nothing
 # leads out. A host is the process tree below its PID 1, so that killing one process switches it off.
