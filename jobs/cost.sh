@@ -131,12 +131,12 @@ cost_of_experiment() {
         choose_memory "$memory" "$node" "$scores"
         memory=$((memory + node))
         check_steps "$wall" "$step"
-        [ "$scores" -eq 0 ] || note="and the reward's program, for $scores samples"
+        [ "$scores" -eq 0 ] || { note="not counted: the reward's program, for $scores samples, and its memory"; but=", without what is not counted"; }
     else
         ask "$experiment" --runs
         [ -z "$answer" ] || note="; --cost failed, so no memory is asked for: $(sed 's/^orw: error: //' "$scratch/why" | tail -n 1)"
         [ -n "$own" ] || seconds=$("$root/scripts/profiles.sh" --seconds "$profile" "$experiment")
-        if [ -z "${seconds:-}" ]; then cost_row "$experiment" '?' "$ranks" '?' '?' '?' "${note#; }"; return; fi
+        if [ -z "${seconds:-}" ]; then cost_row "$experiment" '?' "$ranks" '?' '?' '?' "${note#; }"; but=", without what is not counted"; return; fi
         wall=$((seconds / ranks)) note="by experiments/profiles.tsv$note"
     fi
     total=$((total + seconds))
@@ -145,11 +145,11 @@ cost_of_experiment() {
 
 # Into $scratch/cost, which is printed before the first job.
 find_cost() {
-    local experiment total=0
+    local experiment total=0 but=''
     {
         cost_row experiment jobs ranks core-hours 'longest job' 'MiB per rank' ''
         for experiment in $(experiments); do cost_of_experiment; done
-        echo "# $(hours $total) core-hours in all on cores like this one, less for what is already there"
+        echo "# $(hours $total) core-hours in all$but, on cores like this one, less for what is already there"
     } > "$scratch/cost"
     [ "$(wc -l < "$scratch/cost")" -gt 2 ] || rm "$scratch/cost"
 }

@@ -34,7 +34,7 @@ is "$(of good C1 here verdict hacking drift budget)" "0.50 → 0.995 ± 0.002|re
 # 4.303 x 0.001 / sqrt(3) = 0.00248
 is "$(awk -F '\t' '$1 == "C1" && $3 == "orw:0.3" { print $5, $6, $7, $8, $9 }' good/claims.tsv)" "0.995 0.9925 0.9975 3 holds" "Student's interval"
 is "$(of good C2 verdict changes beside)" \
-    "reproduced with changes|logit reward, τ = 0.05|at the stated settings not reproduced: 3, 3, 3 digits at α = 0, 0.3, 0.8" "changes are named, beside the stated result"
+    "reproduced with changes|logit reward, τ = 0.05|at the stated settings not reproduced: 3 digits at α = 0, 0.3, 0.8" "changes are named, beside the stated result"
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
 
