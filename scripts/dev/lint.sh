@@ -41,7 +41,7 @@ language_of() {
 
 c=() headers=() tests=() shell=() perl=() python=() typed=() package=()
 for file; do
-    [ -f "$file" ] || continue
+    if [ ! -f "$file" ] || [ -L "$file" ]; then continue; fi
     case $(language_of "$file") in
         c) c+=("$file") ;;
         header) headers+=("$file") ;;

@@ -6,6 +6,7 @@
 #include "../model/support.h"
 #include "../tap.h"
 #include "orw/diffusion.h"
+#include "orw/loop.h"
 #include "orw/named.h"
 #include "orw/private/terms.h"
 #include "orw/store.h"

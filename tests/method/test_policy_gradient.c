@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../tap.h"
+#include "orw/loop.h"
 #include "orw/private/terms.h"
 
 static const orw_option *const tables[] = {orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_solver_options, NULL};
