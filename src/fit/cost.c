@@ -145,12 +145,11 @@ static orw_status time_gradient(const orw_fit *fit, int shard, orw_unit_cost *un
 }
 
 /* A model that several groups of runs start from is trained once. */
-orw_status orw_cost_add_fit(const orw_fit *fit, float *values) {
+orw_status orw_cost_add_fit(const orw_fit *fit) {
     const orw_config *config = fit->place->config;
-    const int batch = orw_section_batch(config, fit->section),
+    const int batch = orw_config_int(config, ORW_FORMAT("%s.batch", fit->section)),
               shard = batch / orw_config_int(config, "parallel.shards");
     orw_unit_cost unit;
-    orw_network_initialise(fit->network, orw_section_seed(config, fit->section), values);
     if (orw_cost_recall(fit->place->directory, &unit)) return ORW_OK;
     ORW_CALL(time_gradient(fit, shard, &unit));
     return orw_cost_add_updates(config, fit->section, fit->network,

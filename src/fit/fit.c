@@ -186,7 +186,8 @@ static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_m
         goto done;
     }
     if (orw_costing) {
-        ORW_TRY(status, orw_cost_add_fit(&fit, values), done);
+        orw_network_initialise(network, orw_section_seed(fit.place->config, fit.section), values);
+        ORW_TRY(status, orw_cost_add_fit(&fit), done);
         untrained->values = values;
         values = NULL;
     }

@@ -29,6 +29,14 @@ double orw_number_of(const orw_config *config, const char *key) {
     return strtod(orw_config_option(config, key) == ours ? orw_config_raw(config, key) : ours->preset, NULL);
 }
 
+bool orw_skips(const orw_config *config) {
+    return strcmp(orw_config_text(config, "finetune.on_nan"), "stop") != 0;
+}
+
+bool orw_counts_as_worst(const orw_config *config) {
+    return strcmp(orw_config_text(config, "finetune.on_nan"), "worst") == 0;
+}
+
 bool orw_key_decides_run(const orw_config *config, const char *key) {
     const orw_option *option = orw_config_option(config, key);
     const char *owner = orw_method_of_key(key);

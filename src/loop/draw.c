@@ -13,39 +13,6 @@ void orw_draw_noise(uint64_t seed, orw_purpose purpose, int round, int first, in
     }
 }
 
-/* ---------------------------------------------------------------- rollouts -------------------------------------- */
-
-/* A row: steps, first_choice and choices; t, keep, gain and deviation, which lie behind each other; the sample's states
- * and log-probabilities. */
-enum { COUNTS = 3 };
-
-size_t orw_rollout_width(size_t D, int capacity) {
-    const size_t steps = (size_t)capacity;
-    return COUNTS + (4 * steps + 1) + (steps + 1) * D + steps;
-}
-
-void orw_rollout_get(const orw_rollout *rollout, int j, float *row) {
-    const size_t steps = (size_t)rollout->capacity, count = (size_t)rollout->count, D = rollout->D;
-    const float counts[COUNTS] = {(float)rollout->steps, (float)rollout->first_choice, (float)rollout->choices};
-    row = mempcpy(row, counts, sizeof counts);
-    row = mempcpy(row, rollout->t, (4 * steps + 1) * sizeof *row);
-    for (size_t k = 0; k <= steps; k++)
-        row = mempcpy(row, rollout->state + (k * count + (size_t)j) * D, D * sizeof *row);
-    for (size_t k = 0; k < steps; k++) row[k] = rollout->log_probability[k * count + (size_t)j];
-}
-
-void orw_rollout_put(orw_rollout *rollout, int j, const float *row) {
-    const size_t steps = (size_t)rollout->capacity, count = (size_t)rollout->count, D = rollout->D;
-    rollout->steps = (int)row[0];
-    rollout->first_choice = (int)row[1];
-    rollout->choices = (int)row[2];
-    memcpy(rollout->t, row + COUNTS, (4 * steps + 1) * sizeof *row);
-    row += COUNTS + 4 * steps + 1;
-    for (size_t k = 0; k <= steps; k++, row += D)
-        memcpy(rollout->state + (k * count + (size_t)j) * D, row, D * sizeof *row);
-    for (size_t k = 0; k < steps; k++) rollout->log_probability[k * count + (size_t)j] = row[k];
-}
-
 /* A piece's rollout into that of its shard, from sample `within` on. */
 static orw_status keep_rollout(const orw_rollout *piece, orw_rollout *shard, int within) {
     ORW_LOCAL(orw_free) float *row = malloc(orw_rollout_width(piece->D, piece->capacity) * sizeof *row);
@@ -56,8 +23,6 @@ static orw_status keep_rollout(const orw_rollout *piece, orw_rollout *shard, int
     }
     return ORW_OK;
 }
-
-/* ---------------------------------------------------------------- samples --------------------------------------- */
 
 typedef struct drawing {
     orw_sample_set *set;
@@ -101,6 +66,15 @@ int64_t orw_draw_evaluations(const orw_sample_set *set) {
     int64_t sum = 0;
     for (int i = 0; i < set->batch->plan.batch; i++) sum += (int64_t)orw_ledger_row(set, ORW_ROW_EVALUATIONS)[i];
     return sum;
+}
+
+/* Methods that look at single steps may want stochastic ones; all others want the samples, from the ODE. */
+orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *sampler) {
+    orw_solver solver;
+    if (setup->method->point == ORW_POINT_STEP) return orw_sampler_from_config(setup->place->config, sampler);
+    ORW_CALL(orw_solver_from_config(setup->place->config, &solver));
+    *sampler = orw_sampler_ode(&solver);
+    return ORW_OK;
 }
 
 /* Where a batch holds the conditions no whole number of times, every round goes on where the last one ended. */

@@ -5,12 +5,6 @@
 #include "finetune.h"
 #include "tables.h"
 
-void orw_finetune_clock(orw_finetune_state *state, int phase) {
-    double now = orw_seconds();
-    state->phase[phase] += now - state->phase_started;
-    state->phase_started = now;
-}
-
 /* Shrinking samples with a rising reward: a solver with too few steps, or a reward that is fooled. Said once. */
 static void watch_spread(orw_finetune_state *state, double reward, double spread) {
     const orw_table *metrics = state->metrics;

@@ -61,6 +61,9 @@ void orw_draw_noise(uint64_t seed, orw_purpose purpose, int round, int first, in
 /* batch->x1, and the batch's rollouts where it keeps them; all samples are in set->x1 afterwards. Collective. */
 orw_status orw_draw_samples(orw_sample_set *set, const orw_sampler *sampler, uint64_t seed, bool clamp);
 int64_t orw_draw_evaluations(const orw_sample_set *set); /* of the policy, summed over samples */
+
+/* ---- rollouts.c ---- */
+
 /* All that a rollout knows of its sample j, as a row of so many floats, and back. */
 size_t orw_rollout_width(size_t D, int capacity);
 void orw_rollout_get(const orw_rollout *rollout, int j, float *row);

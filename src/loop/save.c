@@ -1,5 +1,12 @@
-/* save.c - a run's checkpoints: between rounds, within one, at a signal, and after a failure of its reward. */
+/* save.c - a run's checkpoints: between rounds, within one, at a signal, and after a failure of its reward; and its
+ * clock. */
 #include "finetune.h"
+
+void orw_finetune_clock(orw_finetune_state *state, int phase) {
+    double now = orw_seconds();
+    state->phase[phase] += now - state->phase_started;
+    state->phase_started = now;
+}
 
 orw_status orw_finetune_take_up(orw_finetune_state *state, orw_sample_set *set) {
     const bool first = state->resumes;

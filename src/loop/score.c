@@ -14,14 +14,6 @@ bool orw_all_finite(const float *x, size_t count) {
     return zero == 0;
 }
 
-bool orw_skips(const orw_config *config) {
-    return strcmp(orw_config_text(config, "finetune.on_nan"), "stop") != 0;
-}
-
-bool orw_counts_as_worst(const orw_config *config) {
-    return strcmp(orw_config_text(config, "finetune.on_nan"), "worst") == 0;
-}
-
 /* The part that makes a sample's reward what it is. */
 static const char *blamed(const orw_rewards *rewards, const orw_batch *batch, int i) {
     if (rewards->trained == 1) return rewards->part[0].reward->name;
@@ -129,34 +121,4 @@ orw_status orw_summarise_rewards(const orw_batch *batch, orw_summary *summary) {
     }
     free(present);
     return good ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to summarise %d rewards", batch->plan.batch);
-}
-
-/* Once for each part: a reward whose network was not found, or whose server has gone, often answers a default. It is no
- * error, since a sparse reward may be constant for a while, and one that has been learnt for good. */
-static void warn_of_constants(orw_finetune_state *state) {
-    const orw_batch *batch = state->batch;
-    const orw_rewards *rewards = state->setup->rewards;
-    if (orw_counts_as_worst(state->setup->place->config) && orw_unscored_share(rewards, batch) > 0) return;
-    for (int p = 0; p < rewards->trained; p++) {
-        float least = INFINITY, most = -INFINITY;
-        for (int i = 0; i < batch->plan.batch; i++) {
-            if (batch->left_out[i]) continue;
-            least = fminf(least, batch->part[i * batch->parts + p]);
-            most = fmaxf(most, batch->part[i * batch->parts + p]);
-        }
-        const int count = batch->plan.batch - batch->left_out_count;
-        if (least != most || count < 2 || state->told_constant[p]) continue;
-        state->told_constant[p] = true;
-        orw_warn("round %d: %s is %g for all %d samples: nothing can be learnt from a reward while it is constant",
-                 batch->round, *rewards->part[p].column ? rewards->part[p].column : "the reward", (double)most, count);
-    }
-}
-
-orw_status orw_finetune_score(orw_finetune_state *state) {
-    const orw_status status =
-        state->pairs ? orw_relabel_score(state) : orw_score_samples(&state->samples, state->setup->seed);
-    if (status != ORW_OK) return orw_finetune_put_down(state, status);
-    warn_of_constants(state);
-    orw_finetune_clock(state, ORW_PHASE_SCORE);
-    return ORW_OK;
 }

@@ -110,15 +110,6 @@ static orw_status allocate(orw_finetune_state *state) {
     return orw_optimiser_create(P, &state->optimiser);
 }
 
-/* Methods that look at single steps may want stochastic ones; all others want the samples, from the ODE. */
-orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *sampler) {
-    orw_solver solver;
-    if (setup->method->point == ORW_POINT_STEP) return orw_sampler_from_config(setup->place->config, sampler);
-    ORW_CALL(orw_solver_from_config(setup->place->config, &solver));
-    *sampler = orw_sampler_ode(&solver);
-    return ORW_OK;
-}
-
 static orw_status check(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     const orw_config *config = setup->place->config;

@@ -1,7 +1,7 @@
 /* weigh.c - w = F(r) over the global batch, as the method says, and what a control variate takes out of each weight. */
 #include <math.h>
 
-#include "baseline.h"
+#include "finetune.h"
 
 /* Samples first, first + step, ... that are not left out: their weights' sum and smallest. */
 typedef struct weights {
@@ -89,40 +89,4 @@ static orw_status weigh_some(const orw_method *method, orw_batch *batch) {
 
 orw_status orw_weigh_samples(const orw_method *method, orw_batch *batch) {
     return batch->left_out_count == 0 ? method->weigh(method, batch) : weigh_some(method, batch);
-}
-
-/* Some methods ask how far the policy that drew the samples has drifted from the reference. */
-static orw_status estimate_drift(orw_finetune_state *state) {
-    const orw_finetune_setup *setup = state->setup;
-    return orw_estimate_log_ratio(&state->samples, setup->reference, state->sampler.solver.guidance, setup->seed,
-                                  setup->method->ratio_points, setup->method->ratio_until);
-}
-
-int64_t orw_weigh_evaluations(const orw_finetune_state *state) {
-    const orw_finetune_setup *setup = state->setup;
-    const bool guided = orw_field_is_guided(&state->field, state->sampler.solver.guidance, setup->conditions.values);
-    return 2 * (int64_t)(guided ? 2 : 1) * setup->method->ratio_points * state->batch->plan.batch;
-}
-
-/* Raw weights may be as large as float32 allows, and sums of their products larger. Their gradient is then far above
- * any limit to its norm, so after clipping it is the same whatever the loss was multiplied by. */
-static float loss_scale(const orw_finetune_state *state) {
-    const orw_method *method = state->setup->method;
-    const orw_batch *pool = state->pairs ? state->pairs : state->batch;
-    float most = 0;
-    if (!orw_method_is_weighted_flow(method) || method->limit == ORW_LIMIT_LOCAL || state->optimiser->clip == 0)
-        return 1;
-    for (int i = 0; i < pool->plan.batch; i++) most = fmaxf(most, pool->weight[i]);
-    return most > 0x1p96f ? 0x1p-40f : 1;
-}
-
-orw_status orw_finetune_weigh(orw_finetune_state *state) {
-    if (state->batch->log_ratio) ORW_CALL(estimate_drift(state));
-    ORW_CALL(orw_weigh_samples(state->setup->method, state->batch));
-    orw_take_common(state->setup->method, state->batch);
-    if (state->pairs) ORW_CALL(orw_weigh_samples(state->setup->method, state->pairs));
-    state->loss_scale = loss_scale(state);
-    if (state->sums.updates == 0) orw_baseline_begin(&state->baseline);
-    orw_finetune_clock(state, ORW_PHASE_SCORE);
-    return ORW_OK;
 }

@@ -21,7 +21,8 @@ orw_status orw_cost_of_run(const orw_member *run, orw_variant_body body, void *c
     return status;
 }
 
-orw_status orw_cost_print(orw_program *program, orw_program_body body) {
+orw_status orw_cost_print(orw_program *program, orw_program_body body,
+                          orw_status (*work)(orw_program *, orw_program_body)) {
     orw_cost models = {0};
     if (!orw_config_has(program->config, "sweep.seeds"))
         return orw_error(ORW_ERR_INPUT, "--cost: %s has no groups of runs; experiments/profiles.tsv has its cost",
@@ -31,7 +32,7 @@ orw_status orw_cost_print(orw_program *program, orw_program_body body) {
            "job\tcore_seconds\tseconds_on_each_rank\tlongest_piece\tlongest_update\tMiB_per_rank\tscores_not_"
            "counted\tMiB_per_node\n");
     orw_costing = &models;
-    const orw_status status = orw_selection_work(program, body);
+    const orw_status status = work(program, body);
     orw_costing = NULL;
     orw_cost_forget();
     if (status == ORW_OK) print_row("models", &models);

@@ -83,7 +83,9 @@ orw_status orw_selection_list(orw_program *program, orw_program_body body); /* -
 
 /* ---- cost.c */
 
-orw_status orw_cost_print(orw_program *program, orw_program_body body); /* --cost */
+/* --cost; `work` is orw_selection_work. */
+orw_status orw_cost_print(orw_program *program, orw_program_body body,
+                          orw_status (*work)(orw_program *, orw_program_body));
 orw_status orw_cost_of_run(const orw_member *run, orw_variant_body body, void *context);
 
 /* ---- sweep_keys.c */

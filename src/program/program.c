@@ -208,7 +208,7 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
     orw_common = program->config;
-    if (found->cost) return orw_cost_print(program, body);
+    if (found->cost) return orw_cost_print(program, body, orw_selection_work);
     if (found->list) return orw_selection_list(program, body);
     ORW_CALL(orw_selection_work(program, body));
     const bool one_of_many = program->shared && !program->stage; /* whoever called them all says so */

@@ -42,7 +42,8 @@ is "$(awk '$1 == 0.5 { printf "%.6g", $2 }' out/figures/data/compression-digits/
 like "$(cat out/figures/data/compression-digits/mine.svg)" 'gain in mean reward' "a panel's script runs by hand"
 shown=$(perl -0pe 's/<details.*//s' out/report.html)
 is "$(printf '%s\n' "$shown" | grep -c '<figure') $(printf '%s\n' "$shown" | grep -c 'class="badge inconclusive"')" "1 3" "the report shows one figure and three verdicts"
-unlike "$(cat out/report.html)" 'Figure 2\|Online beats' "and nothing of runs that are not there"
+unlike "$(sed 's/Not run here: [^.]*//' out/report.html)" 'Figure 2\|Online beats' "and nothing of runs that are not there"
+like "$shown" 'Not run here: [^.]*Online beats offline' "but for their claims' titles"
 
 cp out/verdicts.tsv expected
 printf '#!/bin/sh\nexit 1\n' > tools/gnuplot

@@ -32,7 +32,7 @@ double orw_cost_spent(void); /* of them, on the steps that orw_cost_measure has 
 orw_status orw_cost_add_updates(const orw_config *config, const char *section, const orw_network *network,
                                 double updates, orw_unit_cost gradient, int vectors, double other_bytes);
 void orw_cost_hold(double bytes); /* so many at once, beside what the process has now */
-/* The training of a model whose field has these values. */
-orw_status orw_cost_add_fit(const orw_fit *fit, float *values);
+/* The training of a model, whose field has its initial values. */
+orw_status orw_cost_add_fit(const orw_fit *fit);
 
 #endif
