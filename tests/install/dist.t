@@ -7,7 +7,7 @@ run make -s -C "$ORW_ROOT" dist BUILD="$PWD/build"
 is "$status" 0 "make dist: $err"
 tar xzf "$out"
 tree=$(basename "$out" .tar.gz)
-is "$(cd "$tree" && find . -type f | sed 's,^\./,,' | LC_ALL=C sort)" "$(git -C "$ORW_ROOT" ls-tree -r --name-only HEAD | LC_ALL=C sort)" "all that was committed"
+is "$(cd "$tree" && find . ! -type d | sed 's,^\./,,' | LC_ALL=C sort)" "$(git -C "$ORW_ROOT" ls-tree -r --name-only HEAD | LC_ALL=C sort)" "all that was committed"
 
 # Without git: a folder of links to what else there is.
 mkdir bin
