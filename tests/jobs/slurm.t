@@ -22,7 +22,6 @@ runs=out/target_image/runs
 # submit WORD...
 # shellcheck disable=SC2086
 submit() { "$ORW_ROOT/jobs/submit.sh" smoke --only target_image --out out $settings "$@"; }
-ids() { squeue -h -r -o '%A' | sort -n | paste -sd ' '; }
 state() { scontrol -o show job "$1" 2> /dev/null | sed -n 's/.* JobState=\([A-Z]*\).*/\1/p'; }
 until_true() { # until_true SECONDS COMMAND...
     limit=$(($(date +%s) + $1))
@@ -59,9 +58,8 @@ run submit
 is "$status" 0 "the chain is submitted: $err"
 array=$(cut -f 2,3 out/jobs/submitted.tsv | sed -n 's/\torw-smoke-target_image-runs$//p')
 is "$(squeue -h -o '%j' | sort | paste -sd ' ')" "orw-smoke-figures orw-smoke-target_image-models orw-smoke-target_image-runs" "squeue shows it"
-before=$(ids)
 run submit
-is "$status:$(ids)" "0:$before" "submitted twice, it is there once"
+is "$status:$(wc -l < out/jobs/submitted.tsv)" "0:3" "submitted twice, it is there once"
 
 until_true 120 saved orw-alpha0-seed1
 report $? "models are done, a run is under way" || tap_show queue "$(squeue)" logs "$(tail -n 3 out/jobs/*.out)"
