@@ -32,8 +32,10 @@ void prompts_add(prompts *to, const orw_caption *caption, bool seen) {
     to->caption[p] = *caption;
     orw_caption_tokens(caption, to->tokens + (size_t)p * ORW_CAPTION_TOKENS);
     snprintf(to->names[p], sizeof *to->names, "right_%d", p);
-    to->columns[to->observer.count++] =
+    to->columns[FIRST_PROMPT + p] =
         (orw_column){to->names[p], "", "judge_right of one prompt, prompt.N of the provenance"};
+    to->observer.count = FIRST_PROMPT + to->count;
+    if (measures_embeddings(to->self)) to->columns[to->observer.count++] = embedding_column;
 }
 
 orw_status describe_prompts(const prompts *of) {

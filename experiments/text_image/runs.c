@@ -71,8 +71,9 @@ orw_status look_at_true_scenes(const experiment *self) {
     ORW_CALL(orw_comm_agree(self->program->comm, status));
     memcpy(batch->x1, x + (size_t)batch->start * D, (size_t)batch->local * D * sizeof *x);
     ORW_CALL(observe_scenes(of->observer.context, self->program->comm, tape, batch, x, row));
-    orw_log("true scenes of these prompts: judge_right %.3f, variety %.3f, prompt_variance %.3f", row[JUDGE_RIGHT],
-            row[VARIETY], row[PROMPT_VARIANCE]);
+    orw_log("true scenes of these prompts: judge_right %.3f, alignment %.3f, variety %.3f, prompt_variance %.3f%s",
+            row[JUDGE_RIGHT], row[SCORES + ALIGNMENT], row[VARIETY], row[PROMPT_VARIANCE],
+            measures_embeddings(self) ? ORW_FORMAT(", embedding_distance %.3f", row[FIRST_PROMPT + of->count]) : "");
     return ORW_OK;
 }
 

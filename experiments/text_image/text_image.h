@@ -15,7 +15,7 @@ typedef struct prompts {
     orw_caption *caption;  /* [count] */
     int *tokens;           /* [count, ORW_CAPTION_TOKENS] */
     orw_observer observer; /* of samples under them */
-    orw_column *columns;   /* its own, [FIRST_PROMPT + count] */
+    orw_column *columns;   /* its own: [FIRST_PROMPT + count], then embedding_column where it is asked for */
     char (*names)[32];     /* [count], of the last ones */
 } prompts;
 
@@ -81,7 +81,8 @@ enum {
     SCORES,                         /* mean of each reward */
     FIRST_PROMPT = SCORES + REWARDS /* judge_right of each prompt */
 };
-extern const orw_column scene_columns[FIRST_PROMPT];
+extern const orw_column scene_columns[FIRST_PROMPT], embedding_column;
+bool measures_embeddings(const experiment *self);
 /* Its `measure`; the context is the prompts. */
 orw_status observe_scenes(void *of, const orw_comm *comm, orw_tape *tape, const orw_batch *batch, const float *all,
                           double *row);

@@ -179,6 +179,7 @@ bool orw_detector_of_cubes(const orw_network *network); /* it reads coloured cub
 orw_status orw_detector_features(const orw_network *network, orw_tape *tape, float *values, int count, const float *x,
                                  float *features);
 bool orw_dual_encoder_denies(const orw_network *network); /* it knows the denials of captions, orw_class_deny */
+int orw_dual_encoder_width(const orw_network *network);   /* of its embeddings; 0: no dual encoder */
 /* The towers of a dual encoder, for its training: unit vectors [B,features] of images x[B,H,W,C] and of captions
  * conditions[count, condition width]. Its forward pass gives the cosine of image and caption [B,1]. */
 orw_tensor *orw_dual_encoder_images(const orw_network *network, orw_tape *tape, float *values, float *grads,

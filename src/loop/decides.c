@@ -7,7 +7,8 @@
 /* Keys that only add files or columns, or only keep a run from failing. */
 static bool only_adds(const orw_option *option) {
     static const char *const starts[] = {"samples.",         "policies.",           "evaluate.metrics",
-                                         "evaluate.rewards", "evaluate.trajectory", "finetune.on_nan"};
+                                         "evaluate.rewards", "evaluate.trajectory", "evaluate.embeddings",
+                                         "finetune.on_nan"};
     static const orw_option *const metrics[] = {ORW_METRICS(ORW_METRIC_TABLE)};
     for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
         if (strncmp(option->key, starts[i], strlen(starts[i])) == 0) return true;

@@ -96,6 +96,11 @@ bool orw_dual_encoder_denies(const orw_network *network) {
     return network->architecture == &orw_dual_encoder && r->denials;
 }
 
+int orw_dual_encoder_width(const orw_network *network) {
+    const reader *r = network->plan;
+    return network->architecture == &orw_dual_encoder ? r->image.features : 0;
+}
+
 /* A constant of `count` equal numbers. */
 static orw_tensor *constant(orw_tape *tape, int rank, const int *shape, float value) {
     orw_tensor *x = orw_tape_tensor(tape, rank, shape);
