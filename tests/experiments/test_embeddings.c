@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "../tap.h"
 #include "orw/local.h"
 #include "orw/store.h"
-#include "../tap.h"
 
 enum { PROMPTS = 2, COUNT = 12 };
 #define BASE "out/text_image/runs/base"
