@@ -1,5 +1,5 @@
 # common.gp - terminal, palette and frame of every figure. Set before: here, format (svg|png), output, title, caption; or `panel`, where
-# the figure is a part of a page (page.gp), which has set the terminal.
+# the figure is a part of a page (page.gp), which has set the terminal; `heading` may then stand above it.
 # Scripts run in the folder of the exported tables, so that lists of file names are lists of words.
 
 if (!exists("panel")) {
@@ -21,6 +21,7 @@ if (!exists("panel")) {
     set lmargin 11
     set rmargin 3
     set tmargin 1
+    if (exists("heading") && heading ne "") { set tmargin 2; set title heading offset 0, -0.8 noenhanced }
     if (exists("xlabel")) { xlabel = xlabel."\n " } # the key below keeps clear of it
     # A label longer than its axis stands in two lines, parted at the space that is nearest to its middle.
     if (exists("ylabel") && strlen(ylabel) > (page_wide ? 41 : 30)) {

@@ -71,6 +71,26 @@ is "$(of varied C6 verdict hacking)" "reproduced|no" "varied trucks"
 steered memorised 0.12 0.14
 is "$(of memorised C6 verdict hacking)" "not reproduced|possible" "one memorised picture"
 
+scenes() { # scenes OUT RAFT'S_SCORE ORW'S_PIXEL_VARIANCE
+    world "$1" text_image <<END
+* reward=alignment weight.normalise=prompt alignment:0.5:0.8 judge_right:0.4:0.95 judge_objects:0.9:0.95 embedding_distance:0.8:0.2 prompt_variance:0.1:0.02
+orw orw 0
+orw-w2 orw 0.2 alignment:0.5:0.9:0.002 embedding_distance:0.8:0.3 prompt_variance:0.1:$3
+raft raft 0 alignment:0.5:$2
+raft raft 0.2
+raft-other raft 0.2 alignment:0.5:0.99
+reft reft 0
+reft reft 0.2
+END
+    judge "$1"
+}
+scenes ahead 0.8 0.05
+is "$(of ahead C8 verdict)|$(of ahead C13 verdict)" "reproduced with changes|" "ORW ahead of all four rivals, by orw-w2 for lack of orw, and by raft but not raft-other; scenes say nothing of cubes"
+scenes behind 0.95 0.05
+is "$(of behind C8 verdict)" "not reproduced" "one rival ahead"
+scenes wrong 0.8 0.01
+is "$(of wrong C8 verdict)" "not reproduced" "variety in the embeddings alone, as wrong scenes give it"
+
 # ---- a table of one's own
 head='claim	case	role	quantity	value	runs	against	test	bound	paper	shown'
 printf '%s\n' "$head" > values.tsv

@@ -138,6 +138,12 @@ sub draw_for_report {
     return gnuplot($at, "$panel->{name}-panel.gp", "$at->{data}/$panel->{name}-panel.svg") ? "data/$at->{name}/$panel->{name}-panel.svg" : ();
 }
 
+# What tells the runs of a figure's panels apart; empty where they begin with the same setting.
+sub headings_of {
+    my @firsts = map { $_->{settings}[0] } @_;
+    return uniq(grep { defined } @firsts) > 1 ? labels_of(@firsts) : ('') x @firsts;
+}
+
 sub draw_figure {
     my ($at, $results, $experiment, @rows) = @_;
     my ($name, $title) = @{ $rows[0] }{qw(name title)};
@@ -147,8 +153,9 @@ sub draw_figure {
     return unless @panels || @sheets && $rows[0]{kind} eq 'samples';
     my $caption = join ' ', uniq grep { length } map { $_->{caption} } @panels;
     my $method = join ' ', uniq map { $_->{method} =~ /(\S.*?\.)(?= |\z)/g } @panels;
-    write_script("$at->{data}/$_->{name}.gp", $_->{script}, title => $title, caption => $method, %{ $_->{set} }) for grep { $_->{script} } @panels;
     my @plots = grep { $_->{script} } @panels;
+    my @headings = headings_of(@plots);
+    write_script("$at->{data}/$_->{name}.gp", $_->{script}, title => $title, heading => shift @headings, caption => $method, %{ $_->{set} }) for @plots;
     return if @plots && !draw_files($at, $name, \@plots, \@sheets, "$title. $caption $method");
     my @sources = uniq map { "$at->{name}/runs/$_->{name}/run.h5" } grep { $_->{name} } map { values %{ $_->{by_seed} } } map { @{ $_->{settings} } } @panels;
     write_file("$at->{figures}/$name.about", map { join("\t", map { tr/\t\n/  /r } @$_) . "\n" } [ title => $title ], [ caption => "$caption $method" ],

@@ -23,7 +23,7 @@ my @VERDICTS = qw(claim title paper here verdict changes beside hacking drift bu
 sub read_results {
     my ($home, $out, $profile) = @_;
     my @names = grep { /\A[a-z][a-z0-9_-]*\z/ && -d "$out/figures/data/$_" } names_in("$out/figures/data");
-    my @claims = read_table("$home/paper/claims.tsv", qw(id title paper));
+    my @claims = read_table("$home/paper/claims.tsv", qw(id experiment title paper));
     my @experiments = map { read_experiment($out, $_) } @names;
     for my $experiment (@experiments) {
         my $name = $experiment->{name};
@@ -66,11 +66,12 @@ sub judge {
         next unless $tables{$name} || -f $table;
         my @checks = map { evaluate_row($experiment, $_) } read_checks($table, known_names($results, $experiment));
         for my $claim (@{ $results->{claims} }) {
-            push @verdicts, map { +{ %$_, experiment => $name, title => $claim->{title}, paper => $claim->{paper}, place => $claim->{_line} } }
+            my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no values known for this reward';
+            push @verdicts, map { +{ %$_, experiment => $name, title => $claim->{title}, paper => $paper, place => $claim->{_line} } }
                 verdicts($claim->{id}, [ grep { $_->{experiment} eq $experiment->{subject} } @stated ], @checks);
         }
     }
-    my %home = map { $_->{id} => $_->{experiment} // '' } @{ $results->{claims} };
+    my %home = map { $_->{id} => $_->{experiment} } @{ $results->{claims} };
     my $away = sub { $_[0]{experiment} =~ s/-.*//r ne $home{ $_[0]{claim} } };
     use sort 'stable';
     $results->{verdicts} = [ sort { $a->{place} <=> $b->{place} || $away->($a) <=> $away->($b) } @verdicts ];

@@ -107,11 +107,13 @@ sub check_cells {
 }
 
 sub checks_of {
-    my ($verdict) = @_;
+    my ($results, $verdict) = @_;
+    my $words = sub { my $known = $results->{quantities}{ $_[0] }; $known ? $known->{words} : $_[0] };
     my @parts = map {
         (tag('p', badge($_->{verdict}), " $_->{case}: $_->{budget}", $_->{changes} ? "; changed: $_->{changes}" : ''),
             table('numbers', [ 'role', 'quantity', 'value', 'runs', 'the paper', 'here', 'has to be', 'seeds', '' ],
-                map { [ @$_{qw(role quantity value)}, join(' against ', grep { length } @$_{qw(runs against)}), $_->{paper}, check_cells($_) ] } grep { $_->{n} } @{ $_->{checks} }))
+                map { [ $_->{role}, $words->($_->{quantity}), $_->{value}, join(' against ', grep { length } @$_{qw(runs against)}), $_->{paper}, check_cells($_) ] }
+                    grep { $_->{n} } @{ $_->{checks} }))
     } @{ $verdict->{cases} };
     return tag("div id=\"$verdict->{experiment}-$verdict->{claim}\"", tag('h3', "$verdict->{claim}: $verdict->{title} ($verdict->{model})"), @parts);
 }
@@ -128,7 +130,7 @@ sub paper_part {
         @verdicts ? verdict_table(@verdicts) : (),
         tag('p class=small', 'Reward hacking: does a judge that gives no reward fail to confirm the gain? ', @missing ? 'Not run here: ' . join('; ', @missing) . '. ' : '',
             @variate ? "Runs with the control variate or relabelling (@variate) decide no claim. " : '', $drawn ? 'For real photographs, samples of the public model ddpm-cifar10 stand in. ' : '', 'The published evidence is in results/published.'),
-        (map { figure($results, $_) } placed('paper', @figures)), folded('Every check', map { checks_of($_) } @verdicts));
+        (map { figure($results, $_) } placed('paper', @figures)), folded('Every check', map { checks_of($results, $_) } @verdicts));
 }
 
 # ---------------------------------------------------------------- experiments

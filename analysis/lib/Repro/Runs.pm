@@ -128,11 +128,13 @@ sub read_experiment {
     return { name => $name, data => $data, settings => [ settings_of(@runs) ], left_out => \@left_out, incomplete => scalar grep { $_->{complete} ne 'yes' } @listed };
 }
 
-# The settings that GROUP:ALPHA names; without ALPHA those of every alpha, and of * all.
+# The settings that GROUP:ALPHA names; without ALPHA those of every alpha, and of * all. Where GROUP has none, those of the groups GROUP-ANYTHING.
 sub select_settings {
     my ($experiment, $selector) = @_;
     my ($group, $alpha) = split /:/, $selector, 2;
-    return grep { ($group eq '*' || $_->{group} eq $group) && (!defined $alpha || $_->{alpha} == $alpha) } @{ $experiment->{settings} };
+    my @settings = grep { !defined $alpha || $_->{alpha} == $alpha } @{ $experiment->{settings} };
+    my @named = grep { $group eq '*' || $_->{group} eq $group } @settings;
+    return @named ? @named : grep { index($_->{group}, "$group-") == 0 } @settings;
 }
 
 sub uses_paper_loss {
