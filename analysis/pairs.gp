@@ -5,6 +5,7 @@ load here."/common.gp"
 set xlabel xlabel noenhanced
 set ylabel ylabel noenhanced
 set xtics rotate by -30
+set rmargin 5 # for the last tilted number
 across(i) = column(int(word(xcolumn, i)))
 up(i) = column(int(word(ycolumn, i)))
 of(i) = style(int(word(settings, i)))

@@ -86,6 +86,8 @@ END
 }
 scenes ahead 0.8 0.05
 is "$(of ahead C8 verdict)|$(of ahead C13 verdict)" "reproduced with changes|" "ORW ahead of all four rivals, by orw-w2 for lack of orw, and by raft but not raft-other; scenes say nothing of cubes"
+"$steps" draw --out ahead > /dev/null
+is "$(tail -n 3 ahead/figures/data/text_image/table-1.dat | cut -f 6 | paste -sd '|')" "30.88 / 2.81|32.03 / 3.63|35.46 / 4.21" "Table 1 has the paper's values beside orw-w2 too"
 scenes behind 0.95 0.05
 is "$(of behind C8 verdict)" "not reproduced" "one rival ahead"
 scenes wrong 0.8 0.01

@@ -56,7 +56,7 @@ sub curves {
     }
     my %paper;
     @paper{ split ' ', $row->{runs} } = split ' ', $row->{paper};
-    my @marks = map { number($paper{"$_->{group}:$_->{alpha}"}) // 'nan' } @settings;
+    my @marks = map { number($paper{ $row->{selector_of}{$_} }) // 'nan' } @settings;
     my ($quantity, @labels) = (described($results, $row->{quantity}, $settings[0]), labels_of(@settings));
     my $base = interval(values_of('base', $row->{quantity}, $settings[0]))->{mean};
     return { script => 'bands.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . ($row->{paper} ? " Dotted: the paper's final values." : ''),
@@ -117,7 +117,7 @@ sub table {
     for my $setting ($settings[0], @settings) {
         my %line;
         @line{@names} = ($labels[@lines], (map { with_interval(interval(values_of(@lines ? 'end' : 'base', $_, $setting))) } @quantities),
-            $paper{ @lines ? "$setting->{group}:$setting->{alpha}" : 'base' });
+            $paper{ @lines ? $row->{selector_of}{$setting} : 'base' });
         push @lines, \%line;
     }
     write_table("$data/$name.dat", \@names, @lines);
@@ -197,7 +197,8 @@ sub panel_of {
     my ($quantity) = split ' ', $row->{quantity};
     my @settings = grep { interval(values_of('end', $quantity, $_))->{n} } uniq map { select_settings($experiment, $_) } split ' ', $row->{runs};
     return if !@settings || $row->{kind} =~ /\A(?:alpha|table)\z/ && @settings < 2;
-    my $panel = $kind->($results, $experiment->{data}, $row, $name, @settings) or return;
+    my %selector_of = map { my $selector = $_; map { $_ => $selector } select_settings($experiment, $_) } split ' ', $row->{runs};
+    my $panel = $kind->($results, $experiment->{data}, { %$row, selector_of => \%selector_of }, $name, @settings) or return;
     return { %$panel, name => $name, caption => $row->{caption}, settings => \@settings };
 }
 
