@@ -29,23 +29,29 @@ static void cover_pixel(double start, double size, int pixel, bool flip, cover *
         c->share[i] = (float)((fmin(high, c->first + i + 1) - fmax(low, c->first + i)) / scale);
 }
 
+static void blend(const float *sprite, const cover *row, const cover *column, float *out) {
+    float sum[4] = {0};
+    for (int i = 0; i < row->count; i++)
+        for (int j = 0; j < column->count; j++) {
+            const float *texel = sprite + 4 * ((row->first + i) * side + column->first + j);
+            for (int c = 0; c < 4; c++) sum[c] += row->share[i] * column->share[j] * texel[c];
+        }
+    for (int c = 0; c < channels; c++) out[c] = sum[c] + (1 - sum[3]) * out[c];
+}
+
 void orw_draw_sprite(const float *sprite, const orw_scene_object *object, int size, float *image) {
+    enum { strip = 32 }; /* columns whose covers are kept for all rows */
     double left = object->x - object->size / 2.0, top = object->y - object->size / 2.0;
     int x0 = (int)fmax(floor(left), 0), x1 = (int)fmin(ceil(left + object->size), size);
     int y0 = (int)fmax(floor(top), 0), y1 = (int)fmin(ceil(top + object->size), size);
-    for (int y = y0; y < y1; y++) {
-        cover row;
-        cover_pixel(top, object->size, y, false, &row);
-        for (int x = x0; x < x1; x++) {
-            cover column;
-            float sum[4] = {0}, *out = image + ((size_t)y * (size_t)size + (size_t)x) * channels;
-            cover_pixel(left, object->size, x, object->flip, &column);
-            for (int i = 0; i < row.count; i++)
-                for (int j = 0; j < column.count; j++) {
-                    const float *texel = sprite + 4 * ((row.first + i) * side + column.first + j);
-                    for (int c = 0; c < 4; c++) sum[c] += row.share[i] * column.share[j] * texel[c];
-                }
-            for (int c = 0; c < channels; c++) out[c] = sum[c] + (1 - sum[3]) * out[c];
+    for (int from = x0; from < x1; from += strip) {
+        cover columns[strip], row;
+        const int count = x1 - from < strip ? x1 - from : strip;
+        for (int k = 0; k < count; k++) cover_pixel(left, object->size, from + k, object->flip, &columns[k]);
+        for (int y = y0; y < y1; y++) {
+            float *out = image + ((size_t)y * (size_t)size + (size_t)from) * channels;
+            cover_pixel(top, object->size, y, false, &row);
+            for (int k = 0; k < count; k++) blend(sprite, &row, &columns[k], out + k * channels);
         }
     }
 }
@@ -118,5 +124,5 @@ void orw_draw_background(orw_background kind, orw_stream *stream, int size, floa
     else if (textured)
         add_clouds(stream, size, image);
     /* Whiter than white would shine through the edges of what is drawn on it. */
-    for (int p = 0; p < size * size * channels; p++) image[p] = fminf(fmaxf(image[p], 0), 1);
+    for (int p = 0; p < size * size * channels; p++) image[p] = image[p] > 1 ? 1 : image[p] > 0 ? image[p] : 0;
 }

@@ -140,7 +140,8 @@ orw_status orw_scene_paint(const orw_sprites *sprites, const orw_scene_options *
     if (!image) return orw_error(ORW_ERR_SYSTEM, "no memory for a picture of %d pixels", options->size);
     orw_draw_background(options->background, &stream, options->size, image);
     paint_objects(sprites, scene, options->size, image);
-    for (size_t p = 0; p < numbers; p++) pixels[p] = (uint8_t)(fminf(fmaxf(image[p], 0), 1) * 255 + 0.5f);
+    for (size_t p = 0; p < numbers; p++)
+        pixels[p] = image[p] > 1 ? 255 : image[p] > 0 ? (uint8_t)(image[p] * 255 + 0.5f) : 0;
     free(image);
     return ORW_OK;
 }

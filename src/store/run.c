@@ -2,14 +2,17 @@
  * it, so that any HDF5 program may open it at any moment, locks and half-written rows do not exist, and a kill leaves
  * the rows before. The tables are small (a paper-length run has some megabytes), and writing is skipped when it has had
  * its share of the time. */
-#include "h5.h"
-#include "orw/pipeline.h"
+#include "run.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "h5.h"
+#include "orw/pipeline.h"
+
 static const double share = 0.005;   /* of the time since creation that may go into writing ... */
 static const double allowance = 0.2; /* ... after this many seconds of writing: short runs see every row at once */
+static const double interval = 0.25; /* seconds between updates while they have had more than their share */
 
 typedef struct mirror {
     const char *name;
@@ -24,8 +27,8 @@ struct orw_run_file {
     orw_dictionary *provenance;
     mirror *tables;
     int count;
-    double created, spent;
-    bool stale; /* the file lacks rows */
+    double created, written, spent;
+    int writes;
 };
 
 static orw_status write_table(hid_t file, const mirror *table) {
@@ -66,8 +69,9 @@ static orw_status write_file(orw_run_file *run, bool durable) {
     double began = orw_seconds();
     orw_status status = orw_h5_make(run->path, NULL, "run", durable, write_content, run);
     if (status == ORW_OK) status = orw_h5_commit(run->path, durable);
-    run->spent += orw_seconds() - began;
-    run->stale = status != ORW_OK;
+    run->written = orw_seconds();
+    run->spent += run->written - began;
+    run->writes++;
     return status;
 }
 
@@ -108,16 +112,6 @@ static orw_status prepare(const char *path, const orw_dictionary *provenance, co
     return status;
 }
 
-orw_status orw_run_file_create(const char *path, const orw_dictionary *provenance, const orw_config *config,
-                               orw_run_file **run) {
-    ORW_CALL(prepare(path, provenance, config, run));
-    orw_status status = write_file(*run, false); /* says early whether the place can be written to */
-    if (status == ORW_OK) return ORW_OK;
-    destroy(*run);
-    *run = NULL;
-    return status;
-}
-
 static orw_status find_mirror(orw_run_file *run, const orw_table *table, mirror **found) {
     for (int i = 0; i < run->count; i++)
         if (strcmp(run->tables[i].name, table->name) == 0) {
@@ -145,14 +139,43 @@ static orw_status copy_table(orw_run_file *run, const orw_table *table) {
     return ORW_OK;
 }
 
+orw_status orw_run_file_hold(orw_run_file *run, int count, const orw_table *const *tables) {
+    for (int i = 0; i < count; i++) ORW_CALL(copy_table(run, tables[i]));
+    return ORW_OK;
+}
+
+orw_status orw_run_file_begin(const char *path, const orw_dictionary *provenance, const orw_config *config, int count,
+                              const orw_table *const *tables, orw_run_file **run) {
+    ORW_CALL(prepare(path, provenance, config, run));
+    orw_status status = orw_run_file_hold(*run, count, tables);
+    if (status == ORW_OK) status = write_file(*run, false); /* says early whether the place can be written to */
+    if (status == ORW_OK) return ORW_OK;
+    destroy(*run);
+    *run = NULL;
+    return status;
+}
+
+orw_status orw_run_file_create(const char *path, const orw_dictionary *provenance, const orw_config *config,
+                               orw_run_file **run) {
+    return orw_run_file_begin(path, provenance, config, 0, NULL, run);
+}
+
 bool orw_run_file_is_due(const orw_run_file *run) {
     return run->spent <= allowance + share * (orw_seconds() - run->created);
 }
 
 orw_status orw_run_file_write(orw_run_file *run, const orw_table *table) {
     ORW_CALL(copy_table(run, table));
-    run->stale = true;
     return orw_run_file_is_due(run) ? write_file(run, false) : ORW_OK;
+}
+
+/* The first update is never held back: it has the base model's evaluation, and a long round may follow. */
+orw_status orw_run_file_update(orw_run_file *run, int count, const orw_table *const *tables) {
+    const double now = orw_seconds();
+    const bool too_soon = run->writes > 1 && now - run->written < interval && run->spent > share * (now - run->created);
+    if (too_soon || !orw_run_file_is_due(run)) return ORW_OK; /* handing tables over takes as long as they are */
+    ORW_CALL(orw_run_file_hold(run, count, tables));
+    return write_file(run, false);
 }
 
 orw_status orw_run_file_close(orw_run_file **run) {
@@ -166,9 +189,8 @@ orw_status orw_run_file_close(orw_run_file **run) {
 orw_status orw_run_file_make(const char *path, const orw_dictionary *provenance, const orw_config *config, int count,
                              const orw_table *const *tables) {
     orw_run_file *run = NULL;
-    orw_status status = ORW_OK;
     ORW_CALL(prepare(path, provenance, config, &run));
-    for (int i = 0; i < count && status == ORW_OK; i++) status = copy_table(run, tables[i]);
+    orw_status status = orw_run_file_hold(run, count, tables);
     if (status == ORW_OK) status = write_file(run, true);
     destroy(run);
     return status;

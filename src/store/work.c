@@ -4,6 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "run.h"
+
 /* The code and the machine: whoever computed a result's every bit. */
 static orw_status tell_maker(const orw_dictionary *about, char **text) {
     static const char *const keys[][2] = {
@@ -37,17 +39,15 @@ orw_status orw_work_table(orw_work *work, const char *name, const orw_column *co
     return orw_checkpoint_add_table(work->checkpoint, *table);
 }
 
-static orw_status write_tables(orw_work *work) {
-    for (int i = 0; i < work->count; i++) ORW_CALL(orw_run_file_write(work->run, work->tables[i]));
-    return ORW_OK;
+static const orw_table *const *tables_of(const orw_work *work) {
+    return (const orw_table *const *)work->tables;
 }
 
 static orw_status open_run(orw_work *work) {
     const orw_place *place = work->place;
     char path[ORW_PATH];
     ORW_CALL(orw_place_path(place, "run.h5", path, sizeof path));
-    ORW_CALL(orw_run_file_create(path, work->about, place->config, &work->run));
-    return write_tables(work);
+    return orw_run_file_begin(path, work->about, place->config, work->count, tables_of(work), &work->run);
 }
 
 static bool writes(const orw_work *work) {
@@ -125,13 +125,14 @@ orw_status orw_work_begin(orw_work *work) {
 }
 
 orw_status orw_work_write(orw_work *work) {
-    const bool due = writes(work) && orw_run_file_is_due(work->run); /* handing tables over takes as long as they are */
-    return orw_comm_agree(work->place->comm, due ? write_tables(work) : ORW_OK);
+    return orw_comm_agree(work->place->comm,
+                          writes(work) ? orw_run_file_update(work->run, work->count, tables_of(work)) : ORW_OK);
 }
 
 /* With the rows that were held back. */
 static orw_status close_run(orw_work *work) {
-    const orw_status status = work->run ? write_tables(work) : ORW_OK, closed = orw_run_file_close(&work->run);
+    const orw_status status = work->run ? orw_run_file_hold(work->run, work->count, tables_of(work)) : ORW_OK;
+    const orw_status closed = orw_run_file_close(&work->run);
     return status != ORW_OK ? status : closed;
 }
 
