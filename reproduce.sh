@@ -18,6 +18,7 @@ root=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 . "$root/scripts/needs.sh"
 . "$root/scripts/attend.sh"
 . "$root/scripts/launch.sh"
+. "$root/scripts/downloads.sh"
 . "$root/scripts/abreast.sh"
 . "$root/scripts/log.sh"
 . "$root/scripts/stage-times.sh"
@@ -309,10 +310,22 @@ stage_run() {
     local experiment
     [ -n "$(experiments)" ] || die "experiments/*/$profile.conf: none found, expected at least one"
     check_settings # now they are built
+    tell_downloads
     for experiment in $(experiments); do
         run_experiment "$experiment"
         # Where figures are asked for, they are drawn as each experiment ends, and the report grows.
         case " ${stages[*]} " in *" all "* | *" figures "*) [ "$outcome" = "up to date" ] || stage_figures "$experiment" ;; esac
+    done
+}
+
+# They can be fetched while the experiments before are running. The first experiment says at once what it lacks.
+tell_downloads() {
+    local experiment program call missing
+    [ -n "$("$root/scripts/profiles.sh" --downloads "$profile")" ] || return 0
+    for experiment in $(experiments | tail -n +2); do
+        call_of "$experiment"
+        missing=$({ "${call[@]}" --print-config 2> /dev/null || true; } | unfetched_in | paste -sd ' ')
+        [ -z "$missing" ] || say "$experiment needs downloads before its turn: $(fetch_command) NAME, for each of $missing"
     done
 }
 

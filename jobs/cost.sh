@@ -6,32 +6,11 @@ declare -A megabytes=() # per rank, by experiment; none: the cluster's default
 
 # ---------------------------------------------------------------- downloads
 
-# Of --print-config: the data set and the models that the runs would open.
-inputs_in() {
-    awk -F ' *= *' '
-        /^\[/ { section = substr($0, 2, length($0) - 2); next }
-        { key = section "." $1; value[key] = $2 }
-        key ~ /(^|\.)(data\.set|init|start|teacher|guide)$/ { sub(/:(train|test)$/, "", $2); print $2 }
-        key ~ /\.rewards?$/ && $2 ~ /(^|[^a-z_:])clip/ { clip = 1 }
-        key ~ /\.metrics$/ && $2 ~ /dino/ { dino = 1 }
-        END { if (clip) print value["clip.model"]; if (dino) print value["dino.model"] }'
-}
-
-is_unfetched() {
-    case $1 in
-        cifar10) [[ $("$bin/orw" info 2>&1) == *'data/fetch cifar10'* ]] ;;
-        *) [[ $("$bin/orw" info "$1" 2>&1) == *"data/fetch $1"* ]] ;;
-    esac
-}
-
 # A program has missed one download; all that the chain needs are named, if there are more.
 refuse_downloads() {
-    local other name missing=() fetch=data/fetch answer answered
-    ! through_orw || fetch='orw fetch'
-    while read -r name; do
-        if is_unfetched "$name"; then missing+=("$name"); fi
-    done < <(for other in $(experiments); do ask "$other" --print-config; inputs_in <<< "$answer"; done | grep . | sort -u)
-    [ ${#missing[@]} -le 1 ] || die "found none of ${missing[*]}; expected each downloaded by $fetch NAME"
+    local other missing answer answered
+    missing=$(for other in $(experiments); do ask "$other" --print-config; unfetched_in <<< "$answer"; done | sort -u | paste -sd ' ')
+    [[ $missing != *' '* ]] || die "found none of $missing; expected each downloaded by $(fetch_command) NAME"
 }
 
 # ---------------------------------------------------------------- the partition

@@ -7,6 +7,7 @@ unset CDPATH
 root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 . "$root/scripts/where.sh"
 . "$root/scripts/launch.sh"
+. "$root/scripts/downloads.sh"
 . "$root/scripts/stage-times.sh"
 . "$root/jobs/cost.sh"
 

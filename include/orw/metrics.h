@@ -121,7 +121,8 @@ orw_status orw_metrics_take_rows(const orw_config *config);
     METRIC(difference)                                                                                                 \
     METRIC(real_distance)                                                                                              \
     METRIC(dino)                                                                                                       \
-    METRIC(alike)
+    METRIC(alike)                                                                                                      \
+    METRIC(prompts)
 #define ORW_METRIC_DECLARED(name)                                                                                      \
     extern const orw_metric orw_metric_##name;                                                                         \
     extern const orw_option orw_##name##_options[];

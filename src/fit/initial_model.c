@@ -8,6 +8,7 @@
 #include "orw/named.h"
 #include "orw/pipeline.h"
 #include "orw/private/cost.h"
+#include "orw/private/prompted.h"
 
 bool orw_model_is_given(const orw_config *config, const char *key) {
     const char *name = orw_config_has(config, key) ? orw_config_text(config, key) : "";
@@ -157,10 +158,24 @@ static orw_status locate(const orw_config *config, const char *key, char *path, 
                      ORW_PATH);
 }
 
+static bool is_prompted(const orw_config *config, const char *key) {
+    return strcmp(key, "base.init") == 0 && orw_prompted_is_asked(config);
+}
+
+static orw_status load(const orw_config *config, const char *key, const char *path, orw_model *model) {
+    ORW_CALL(orw_model_load(path, &model->network, &model->values, model->digest));
+    return is_prompted(config, key) ? orw_prompted_make_base(config, model) : ORW_OK;
+}
+
+static orw_status read_origin(const orw_config *config, const char *key, const char *path, orw_dictionary *origin) {
+    ORW_CALL(orw_run_file_provenance(path, origin));
+    return is_prompted(config, key) ? orw_prompted_tell_base(config, origin) : ORW_OK;
+}
+
 orw_status orw_given_load(const orw_config *config, const char *key, char *path, orw_model *model) {
     bool bundled = false;
     ORW_CALL(locate(config, key, path, &bundled));
-    return orw_model_load(path, &model->network, &model->values, model->digest);
+    return load(config, key, path, model);
 }
 
 /* Labels that a network takes; 0: none. */
@@ -184,7 +199,7 @@ orw_status orw_given_about(const orw_config *config, const char *key, orw_dictio
     char path[ORW_PATH];
     bool bundled = false;
     ORW_CALL(locate(config, key, path, &bundled));
-    return orw_run_file_provenance(path, about);
+    return read_origin(config, key, path, about);
 }
 
 int orw_classes_learnt(const orw_dictionary *about, int classes, int *learnt) {
@@ -211,12 +226,12 @@ orw_status orw_given_take(const orw_fit *fit, const orw_fit_recipe *recipe, orw_
     bool bundled = false;
     orw_dictionary *origin = NULL, *about = NULL;
     orw_status status = locate(place->config, fit->init, path, &bundled);
-    if (status == ORW_OK) status = orw_model_load(path, &model->network, &model->values, model->digest);
+    if (status == ORW_OK) status = load(place->config, fit->init, path, model);
     if (status == ORW_OK)
         status = recipe->accept ? recipe->accept(recipe->context, path, model->network)
                                 : check_like(recipe, fit->init, path, model->network);
     if (status == ORW_OK) status = orw_dictionary_create(&origin);
-    if (status == ORW_OK) status = orw_run_file_provenance(path, origin);
+    if (status == ORW_OK) status = read_origin(place->config, fit->init, path, origin);
     if (status == ORW_OK) status = check_data(place, fit->init, path, bundled, model->network, origin);
     if (status == ORW_OK) status = orw_dictionary_create(&about);
     if (status == ORW_OK) status = tell_origin(place, origin, about);

@@ -1,11 +1,13 @@
 /* prompted.c - a model that takes prompts, of one that takes none. */
 #include "orw/private/prompted.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "orw/labels.h"
 #include "orw/local.h"
+#include "orw/textfile.h"
 #include "orw/tokenizer.h"
 
 orw_status orw_prompted_tell(const orw_prompting *how, orw_dictionary *about) {
@@ -53,6 +55,14 @@ static orw_status named(orw_status status, const char *name) {
     return status == ORW_OK ? ORW_OK : orw_error(status, "%s: %s", name, ORW_FORMAT("%s", orw_error_text()));
 }
 
+static void digest_of_parts(const orw_prompting *how, const char *model, const char *encoder, char digest[17]) {
+    const char *head = ORW_FORMAT("%s %s %d", model, encoder, how->pace);
+    uint64_t sum = orw_digest(head, strlen(head), 0);
+    for (int i = 0; i < how->list->count; i++)
+        sum = orw_digest(how->list->text[i], strlen(how->list->text[i]) + 1, sum);
+    snprintf(digest, 17, "%016" PRIx64, sum);
+}
+
 orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, orw_model *made) {
     const orw_prompt_list *list = how->list;
     ORW_CALL(named(orw_network_takes_texts(model->network), how->of_model));
@@ -62,7 +72,60 @@ orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, o
     ORW_LOCAL(orw_free) float *unit = malloc((size_t)list->count * (size_t)D * sizeof *unit);
     if (!unit) return orw_error(ORW_ERR_SYSTEM, "no memory for %d prompts", list->count);
     ORW_CALL(encode(encoder, list, unit));
+    digest_of_parts(how, model->digest, orw_encoder_digest(encoder), made->digest);
     const orw_text_vectors texts = {list->count, D, unit, orw_encoder_digest(encoder), how->pace};
     return named(orw_network_give_texts(model->network, model->values, &texts, &made->network, &made->values),
                  orw_network_has_texts(model->network) ? how->of_model : how->of_list);
+}
+
+/* ---------------------------------------------------------------- by keys --------------------------------------- */
+
+const orw_option orw_prompted_options[] = {
+    {"base.prompts", ORW_TEXT, "", "", 0, 0, NULL,
+     "prompts with a vertical bar between them: base.init gets an input for texts, as by orw condition, and "
+     "clip.model reads them. Needs data.set = none",
+     ORW_STAGE_LATER ORW_STAGE_BASE},
+    {"base.pace", ORW_INT, "", "4", 1, 1000, NULL,
+     "with base.prompts: the length of a prompt's vector, which sets how fast a new input learns",
+     ORW_STAGE_LATER ORW_STAGE_BASE},
+    {.key = NULL}};
+
+bool orw_prompted_is_asked(const orw_config *config) {
+    return orw_config_option(config, "base.prompts") == orw_prompted_options &&
+           *orw_config_text(config, "base.prompts");
+}
+
+/* Clear the list whatever the status. */
+static orw_status read_keys(const orw_config *config, orw_prompt_list *list, orw_prompting *how) {
+    const char *all = orw_config_text(config, "base.prompts");
+    *how = (orw_prompting){list, orw_config_text(config, "clip.model"), orw_config_int(config, "base.pace"),
+                           "base.prompts", "base.init"};
+    list->memory = strdup(all);
+    list->text = malloc((strlen(all) + 1) * sizeof *list->text);
+    if (!list->memory || !list->text) return orw_error(ORW_ERR_SYSTEM, "base.prompts: no memory");
+    for (char *rest = list->memory; rest; list->count++) {
+        list->text[list->count] = orw_text_item(strsep(&rest, "|"));
+        if (!*list->text[list->count])
+            return orw_error(ORW_ERR_INPUT, "base.prompts: prompt %d is empty, expected a text", list->count + 1);
+    }
+    return ORW_OK;
+}
+
+orw_status orw_prompted_tell_base(const orw_config *config, orw_dictionary *about) {
+    ORW_LOCAL(orw_prompt_list_clear) orw_prompt_list list = {.count = 0};
+    orw_prompting how;
+    ORW_CALL(read_keys(config, &list, &how));
+    orw_dictionary_remove(about, "data.shown");
+    return orw_prompted_tell(&how, about);
+}
+
+orw_status orw_prompted_make_base(const orw_config *config, orw_model *model) {
+    ORW_LOCAL(orw_prompt_list_clear) orw_prompt_list list = {.count = 0};
+    ORW_LOCAL(orw_model_clear) orw_model plain = *model;
+    orw_prompting how;
+    *model = (orw_model){.network = NULL};
+    ORW_CALL(read_keys(config, &list, &how));
+    const orw_status status = orw_prompted_make(&how, &plain, model);
+    if (status != ORW_OK) orw_model_clear(model);
+    return status;
 }

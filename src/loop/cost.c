@@ -129,7 +129,8 @@ static orw_status time_metrics(trial *self, int count, double *seconds) {
     double shorter = 0, longer = 0;
     *seconds = 0;
     if (!observer || few < 2 ||
-        (orw_config_has(self->config, "evaluate.metrics") && orw_metrics_has(self->config, "dino")))
+        (orw_config_has(self->config, "evaluate.metrics") &&
+         (orw_metrics_has(self->config, "dino") || orw_metrics_has(self->config, "prompts"))))
         return ORW_OK;
     if (!orw_cost_recall(name, &all)) {
         ORW_CALL(observe(self, few, &shorter)); /* with what is done once */

@@ -7,16 +7,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/judge.h"
+#include "orw/local.h"
 
 #define STAGE ORW_STAGE_LATER ORW_STAGE_EVALUATE
 const orw_option orw_dino_options[] = {
     {"dino.model", ORW_TEXT, "", ORW_JUDGE_MODEL, 0, 0, NULL,
-     "metric dino: a name that data/fetch knows, or a folder with DINOv2, SigLIP or CLIP", STAGE},
+     "metrics dino and prompts: a name that data/fetch knows, or a folder with DINOv2, SigLIP or CLIP", STAGE},
     {"dino.images", ORW_INT, "images", "1000", 0, 1e6, NULL,
      "metric dino: test images at most, evenly spread; below 2: no distance", STAGE},
     {"dino.probe", ORW_TEXT, "", "auto", 0, 0, NULL,
-     "metric dino: the linear probe: cifar10, a file of orw probe, none; auto: cifar10 where it suits", STAGE},
+     "metrics dino and prompts: the linear probe: cifar10, a file of orw probe, none; auto: cifar10 where it suits",
+     STAGE},
     {"dino.class", ORW_TEXT, "", "", 0, 0, NULL, "metric dino: the class that samples should show, such as dog", STAGE},
     {.key = NULL}};
 
@@ -30,10 +31,8 @@ const orw_option orw_dino_options[] = {
 static const orw_column columns[] = {DINO(ORW_COLUMN){.name = NULL}};
 
 typedef struct dino {
-    orw_encoder *encoder;
-    orw_linear_probe probe;
-    int wanted, real_count;
-    int height, width;  /* of a sample */
+    orw_dino judge;
+    int real_count;
     orw_gaussian *real; /* from the first evaluation on: runs that are complete need none */
 } dino;
 
@@ -42,48 +41,38 @@ static orw_status check_keys(const orw_config *config) {
     return orw_error(ORW_ERR_INPUT, "evaluate.metrics: found dino, but this program was compiled without its keys");
 }
 
-static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
+orw_status orw_dino_open(const orw_metric_offer *offer, orw_dino *d) {
     const orw_config *config = offer->config;
     const orw_dataset unlabelled = {.channels = (int)offer->channels}, *test = offer->test ? offer->test : &unlabelled;
+    *d = (orw_dino){.wanted = -1, .height = test->height, .width = test->width};
     ORW_CALL(check_keys(config));
-    const int most = orw_config_int(config, "dino.images");
     const char *wanted = orw_config_text(config, "dino.class");
     if (offer->channels != 1 && offer->channels != 3)
         return orw_error(ORW_ERR_INPUT, "evaluate.metrics: dino found samples of %zu channels, expected 1 or 3",
                          offer->channels);
-    dino *d = self->state = malloc(sizeof *d);
-    if (!d) return orw_error(ORW_ERR_SYSTEM, "no memory for the metric dino");
-    *d = (dino){.wanted = -1,
-                .real_count = test->count < most ? test->count : most,
-                .height = test->height,
-                .width = test->width};
     ORW_CALL(orw_encoder_open(NULL, orw_config_text(config, "dino.model"), ORW_ENCODER_IMAGES, &d->encoder));
     ORW_CALL(orw_probe_open(orw_config_text(config, "dino.probe"), d->encoder, test, &d->probe));
     return *wanted ? orw_probe_class(&d->probe, "dino.class", wanted, &d->wanted) : ORW_OK;
 }
 
-static void close(orw_metric *self) {
-    dino *d = self->state;
-    if (!d) return;
-    orw_gaussian_destroy(&d->real);
+void orw_dino_clear(orw_dino *d) {
     orw_probe_clear(&d->probe);
     orw_encoder_destroy(&d->encoder);
-    free(d);
 }
 
 orw_status orw_dino_prepare(orw_comm *comm, const orw_metric_offer *offer) {
     orw_encoder *shared;
-    orw_metric trial = {.state = NULL};
+    orw_dino trial;
     ORW_CALL(check_keys(offer->config));
     ORW_CALL(orw_encoder_open(comm, orw_config_text(offer->config, "dino.model"), ORW_ENCODER_IMAGES, &shared));
-    const orw_status status = open(&trial, offer);
-    close(&trial);
+    const orw_status status = orw_dino_open(offer, &trial);
+    orw_dino_clear(&trial);
     orw_encoder_destroy(&shared);
     return orw_comm_agree(comm, status);
 }
 
 void orw_dino_complete(orw_metric *self, int height, int width, char identity[ORW_METRICS_IDENTITY]) {
-    dino *d = self->state;
+    orw_dino *d = self->state;
     const size_t weights = (size_t)(d->probe.classes * (d->probe.width + 1)) * sizeof *d->probe.weights;
     d->height = height;
     d->width = width;
@@ -91,22 +80,60 @@ void orw_dino_complete(orw_metric *self, int height, int width, char identity[OR
              weights ? orw_digest(d->probe.weights, weights, (uint64_t)d->wanted) : 0);
 }
 
+orw_status orw_dino_look(const orw_metric *self, const orw_comm *comm, const orw_batch *batch, const float *all,
+                         uint8_t **pixels, float **vectors) {
+    const orw_dino *d = self->state;
+    const int count = orw_batch_present(batch);
+    const size_t numbers = (size_t)count * batch->D;
+    if ((size_t)d->height * (size_t)d->width * self->offer.channels != batch->D)
+        return orw_error(ORW_ERR_INTERNAL, "metric %s: the samples' shape is not known; orw_metrics_complete tells it",
+                         self->name);
+    *pixels = malloc(numbers + 1);
+    for (size_t i = 0; *pixels && i < numbers; i++) (*pixels)[i] = orw_pixel(all[i]);
+    ORW_CALL(
+        orw_comm_agree(comm, *pixels ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to judge %d samples", count)));
+    const orw_dataset samples = {.name = "samples",
+                                 .count = count,
+                                 .height = d->height,
+                                 .width = d->width,
+                                 .channels = (int)self->offer.channels,
+                                 .pixels = *pixels};
+    return orw_judge_vectors(comm, d->encoder, &samples, count, vectors);
+}
+
+static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
+    dino *d = self->state = calloc(1, sizeof *d);
+    if (!d) return orw_error(ORW_ERR_SYSTEM, "no memory for the metric dino");
+    ORW_CALL(orw_dino_open(offer, &d->judge));
+    const int most = orw_config_int(offer->config, "dino.images"), there = offer->test ? offer->test->count : 0;
+    d->real_count = there < most ? there : most;
+    return ORW_OK;
+}
+
+static void close(orw_metric *self) {
+    dino *d = self->state;
+    if (!d) return;
+    orw_gaussian_destroy(&d->real);
+    orw_dino_clear(&d->judge);
+    free(d);
+}
+
 /* Collective. */
 static orw_status look_at_real(dino *d, const orw_comm *comm, const orw_dataset *test) {
     float *vectors;
-    orw_status status = orw_judge_vectors(comm, d->encoder, test, d->real_count, &vectors);
+    orw_status status = orw_judge_vectors(comm, d->judge.encoder, test, d->real_count, &vectors);
     if (status == ORW_OK)
-        status = orw_gaussian_fit(vectors, NULL, d->real_count, orw_encoder_width(d->encoder), &d->real);
+        status = orw_gaussian_fit(vectors, NULL, d->real_count, orw_encoder_width(d->judge.encoder), &d->real);
     free(vectors);
     return orw_comm_agree(comm, status);
 }
 
 static orw_status fill_row(const dino *d, int count, const float *vectors, double *row) {
-    const int width = orw_encoder_width(d->encoder);
+    const int width = orw_encoder_width(d->judge.encoder);
     orw_judgement found;
     orw_gaussian *samples = NULL;
     double distance = NAN;
-    ORW_CALL(orw_judge(&d->probe, d->wanted, count, width, vectors, &found));
+    ORW_CALL(orw_judge(&d->judge.probe, d->judge.wanted, count, width, vectors, &found));
     if (d->real && count >= 2) ORW_CALL(orw_gaussian_fit(vectors, NULL, count, width, &samples));
     const orw_status status = samples ? orw_frechet_squared(samples, d->real, &distance) : ORW_OK;
     orw_gaussian_destroy(&samples);
@@ -117,28 +144,13 @@ static orw_status fill_row(const dino *d, int count, const float *vectors, doubl
 
 static orw_status measure(const orw_metric *self, const orw_comm *comm, orw_tape *tape, const orw_batch *batch,
                           const float *all, double *row) {
+    ORW_LOCAL(orw_free) uint8_t *pixels = NULL;
+    ORW_LOCAL(orw_free) float *vectors = NULL;
     dino *d = self->state;
-    orw_dataset samples = {.name = "samples",
-                           .count = orw_batch_present(batch),
-                           .height = d->height,
-                           .width = d->width,
-                           .channels = (int)self->offer.channels};
-    const size_t numbers = (size_t)samples.count * batch->D;
-    float *vectors = NULL;
     (void)tape;
-    if ((size_t)d->height * (size_t)d->width * self->offer.channels != batch->D)
-        return orw_error(ORW_ERR_INTERNAL,
-                         "metric dino: the samples' shape is not known; orw_metrics_complete tells it");
+    ORW_CALL(orw_dino_look(self, comm, batch, all, &pixels, &vectors));
     if (!d->real && d->real_count >= 2) ORW_CALL(look_at_real(d, comm, self->offer.test));
-    samples.pixels = malloc(numbers + 1);
-    for (size_t i = 0; samples.pixels && i < numbers; i++) samples.pixels[i] = orw_pixel(all[i]);
-    orw_status status = orw_comm_agree(
-        comm, samples.pixels ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to judge %d samples", samples.count));
-    if (status == ORW_OK) status = orw_judge_vectors(comm, d->encoder, &samples, samples.count, &vectors);
-    if (status == ORW_OK) status = fill_row(d, samples.count, vectors, row);
-    free(vectors);
-    free(samples.pixels);
-    return status;
+    return fill_row(d, orw_batch_present(batch), vectors, row);
 }
 
 const orw_metric orw_metric_dino = {.name = "dino",

@@ -85,6 +85,7 @@ orw_status orw_metrics_check(const orw_config *config) {
     if (!orw_config_has(config, "evaluate.metrics")) return ORW_OK;
     ORW_CALL(read_names(config, asked));
     asked[find("sliced")] |= asked[find("file_sizes")] || asked[find("digits")]; /* they read its keys */
+    asked[find("dino")] |= asked[find("prompts")];
     for (int i = 0; i < ENTRIES; i++)
         for (const orw_option *option = own[i]; option->key; option++)
             if (!asked[i] && orw_config_option(config, option->key) == option && orw_config_is_set(config, option->key))
@@ -124,7 +125,7 @@ orw_status orw_metrics_take_rows(const orw_config *config) {
 orw_status orw_metrics_prepare(orw_comm *comm, const orw_metric_offer *offer) {
     bool asked[ENTRIES];
     ORW_CALL(read_names(offer->config, asked));
-    return asked[find(orw_metric_dino.name)] ? orw_dino_prepare(comm, offer) : ORW_OK;
+    return asked[find("dino")] || asked[find("prompts")] ? orw_dino_prepare(comm, offer) : ORW_OK;
 }
 
 /* ---------------------------------------------------------------- at work --------------------------------------- */
@@ -218,7 +219,7 @@ orw_status orw_metrics_open_with(const orw_observer *own, const orw_metric_sourc
 void orw_metrics_complete(orw_metrics *metrics, int height, int width, char identity[ORW_METRICS_IDENTITY]) {
     *identity = '\0';
     for (int i = 0; i < metrics->count; i++)
-        if (metrics->metric[i].name == orw_metric_dino.name)
+        if (metrics->metric[i].name == orw_metric_dino.name || metrics->metric[i].name == orw_metric_prompts.name)
             orw_dino_complete(&metrics->metric[i], height, width, identity);
 }
 

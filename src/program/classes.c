@@ -5,6 +5,7 @@
 
 #include "classes.h"
 #include "frame.h"
+#include "orw/private/prompted.h"
 #include "rows.h"
 
 /* Labels without a name are called by their number. */
@@ -135,6 +136,8 @@ static orw_status tell_classes(const orw_program *program, const orw_classes *ow
         given ? orw_always_conditioned(given) : orw_config_real(program->config, "pretrain.condition_dropout") == 0;
     if (own->texts) ORW_CALL(orw_classes_tell(own->classes, own->texts, program->about));
     ORW_CALL(tell_shown(own, program->about));
+    if (orw_prompted_is_asked(program->config)) /* sheets of samples get a column for each */
+        ORW_CALL(orw_dictionary_set(program->about, "prompts.count", "%d", own->shown));
     return own->taken && always ? orw_dictionary_set(program->about, "data.conditioned", "always") : ORW_OK;
 }
 
@@ -198,6 +201,12 @@ static orw_status tell_class(void *context, const int *condition, char *text, si
     return ORW_OK;
 }
 
+static orw_status check_prompts(const orw_config *config) {
+    const char *data = orw_config_text(config, "data.set");
+    if (!orw_prompted_is_asked(config) || strcmp(data, "none") == 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "data.set: found %s beside base.prompts, expected none", data);
+}
+
 /* A reward may ask for a classifier of digits where classes are numbers, and is told captions where the model is asked
  * for them. */
 orw_status orw_classes_load(orw_experiment *self) {
@@ -205,6 +214,7 @@ orw_status orw_classes_load(orw_experiment *self) {
     const orw_classes *own = self->own;
     self->pretrain = pretrain;
     self->host.condition_width = 1; /* a label, if any */
+    ORW_CALL(check_prompts(self->program->config));
     ORW_CALL(orw_rows_load(self));
     ORW_CALL(load(self));
     const orw_dataset *train = self->images.train;

@@ -21,4 +21,12 @@ orw_status orw_prompted_tell(const orw_prompting *how, orw_dictionary *about);
 /* `made` is the caller's, after a failure too. */
 orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, orw_model *made);
 
+/* base.prompts and base.pace, by which a configuration asks for the same. */
+extern const orw_option orw_prompted_options[];
+bool orw_prompted_is_asked(const orw_config *config);
+/* The two functions above by these keys, for the model of base.init. It changes in place; its digest becomes one of
+ * what it is made from, so it is the same on every CPU. */
+orw_status orw_prompted_tell_base(const orw_config *config, orw_dictionary *about);
+orw_status orw_prompted_make_base(const orw_config *config, orw_model *model);
+
 #endif
