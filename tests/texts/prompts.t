@@ -83,12 +83,12 @@ fails "'a frog' names 0 classes" "a prompt that the probe cannot judge" \
 fails "expected a model with prompts" "a model without prompts" tune --set reward=brightness --set evaluate.metrics=prompts --set "dino.model=$judge" --out plain
 
 # ---- reproduce.sh, where the first experiment has no program, and the tool misses two downloads
-mkdir -p bare/bin && ln -s "$BUILD/bin/finetune" bare/bin
+mkdir -p bare/bin && ln -s "$BUILD/bin/steering" bare/bin
 cat > bare/bin/orw <<'END'
 #!/bin/sh
 case $2 in siglip-base | dinov2-small) echo "data/fetch $2" ;; esac
 END
 chmod +x bare/bin/orw
-run env BUILD="$PWD/bare" "$ORW_ROOT/reproduce.sh" run --profile evidence --out "$PWD/early"
-like "$out" "^finetune-prompts needs downloads .* of dinov2-small siglip-base$" "downloads are named before any experiment runs"
+run env BUILD="$PWD/bare" "$ORW_ROOT/reproduce.sh" run --profile paper --out "$PWD/early"
+like "$out" "^steering needs downloads .* of dinov2-small siglip-base$" "downloads are named before any experiment runs"
 done_testing
