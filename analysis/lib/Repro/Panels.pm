@@ -120,7 +120,6 @@ sub table {
             $paper{ @lines ? $row->{selector_of}{$setting} : 'base' });
         push @lines, \%line;
     }
-    pop @names unless length $row->{paper};
     write_table("$data/$name.dat", \@names, @lines);
     return { table => "$name.dat", method => over_seeds(@settings) };
 }
