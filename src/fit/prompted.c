@@ -51,10 +51,6 @@ static orw_status encode(const orw_encoder *encoder, const orw_prompt_list *list
     return ORW_OK;
 }
 
-static orw_status named(orw_status status, const char *name) {
-    return status == ORW_OK ? ORW_OK : orw_error(status, "%s: %s", name, ORW_FORMAT("%s", orw_error_text()));
-}
-
 static void digest_of_parts(const orw_prompting *how, const char *model, const char *encoder, char digest[17]) {
     const char *head = ORW_FORMAT("%s %s %d", model, encoder, how->pace);
     uint64_t sum = orw_digest(head, strlen(head), 0);
@@ -65,7 +61,7 @@ static void digest_of_parts(const orw_prompting *how, const char *model, const c
 
 orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, orw_model *made) {
     const orw_prompt_list *list = how->list;
-    ORW_CALL(named(orw_network_takes_texts(model->network), how->of_model));
+    ORW_CALL(orw_blame(how->of_model, orw_network_takes_texts(model->network)));
     ORW_LOCAL(orw_encoder_destroy) orw_encoder *encoder = NULL;
     ORW_CALL(orw_encoder_open(NULL, how->encoder, ORW_ENCODER_TEXTS, &encoder));
     const int D = orw_encoder_width(encoder);
@@ -74,8 +70,8 @@ orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, o
     ORW_CALL(encode(encoder, list, unit));
     digest_of_parts(how, model->digest, orw_encoder_digest(encoder), made->digest);
     const orw_text_vectors texts = {list->count, D, unit, orw_encoder_digest(encoder), how->pace};
-    return named(orw_network_give_texts(model->network, model->values, &texts, &made->network, &made->values),
-                 orw_network_has_texts(model->network) ? how->of_model : how->of_list);
+    return orw_blame(orw_network_has_texts(model->network) ? how->of_model : how->of_list,
+                     orw_network_give_texts(model->network, model->values, &texts, &made->network, &made->values));
 }
 
 /* ---------------------------------------------------------------- by keys --------------------------------------- */
