@@ -92,8 +92,12 @@ orw_status orw_finetune_draw(orw_finetune_state *state) {
     orw_pace_begin(&state->pace, "round", state->round + 1);
     orw_sample_set_begin(&state->samples, &state->behaviour.field, ORW_PURPOSE_DRAW, (int)state->round);
     ORW_CALL(orw_finetune_take_up(state, &state->samples));
+    const bool cached = !state->behaviour.moved && orw_cache_applies(&state->samples);
+    bool found = false;
+    if (cached) ORW_CALL(orw_cache_load(&state->samples, &found));
     ORW_CALL(orw_draw_samples(&state->samples, &state->sampler, state->setup->seed,
                               orw_config_bool(state->setup->place->config, "finetune.clamp")));
+    if (cached && !found) orw_cache_save(&state->samples);
     orw_finetune_clock(state, ORW_PHASE_SAMPLE);
     return ORW_OK;
 }

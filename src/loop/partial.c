@@ -87,12 +87,6 @@ static bool read_file(const orw_sample_set *set, const orw_pool *rollouts) {
            found;
 }
 
-static int count_done(const orw_sample_set *set, int row) {
-    int count = 0;
-    for (int i = 0; i < set->batch->plan.batch; i++) count += orw_ledger_row(set, row)[i] != 0;
-    return count;
-}
-
 orw_status orw_partial_load(orw_sample_set *set) {
     const orw_place *place = set->setup->place;
     const bool reads = orw_comm_rank(place->comm) == 0;
@@ -112,9 +106,9 @@ orw_status orw_partial_load(orw_sample_set *set) {
     ORW_CALL(orw_pool_broadcast(set->x1));
     if (rollouts) ORW_CALL(orw_pool_broadcast(rollouts));
     move_rollouts(set, rollouts, false);
-    set->blanked = count_done(set, ORW_ROW_SCORED) == set->batch->plan.batch;
+    set->blanked = orw_samples_done(set, ORW_ROW_SCORED) == set->batch->plan.batch;
     orw_log("%s: %s goes on with %d of %d samples drawn, %d scored", place->directory, set->pace->stage,
-            count_done(set, ORW_ROW_DRAWN), set->batch->plan.batch, count_done(set, ORW_ROW_SCORED));
+            orw_samples_done(set, ORW_ROW_DRAWN), set->batch->plan.batch, orw_samples_done(set, ORW_ROW_SCORED));
     return ORW_OK;
 }
 

@@ -62,6 +62,12 @@ float *orw_ledger_row(const orw_sample_set *set, int row) {
     return set->ledger + (size_t)row * (size_t)set->batch->plan.batch;
 }
 
+int orw_samples_done(const orw_sample_set *set, int row) {
+    int count = 0;
+    for (int i = 0; i < set->batch->plan.batch; i++) count += orw_ledger_row(set, row)[i] != 0;
+    return count;
+}
+
 orw_status orw_fill_row(const orw_sample_set *set, int row, const char *name,
                         orw_status (*work)(void *context, int first, int count), void *context) {
     const orw_batch *batch = set->batch;

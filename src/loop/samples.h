@@ -47,6 +47,7 @@ void orw_sample_set_close(orw_sample_set *set);
 /* Nothing is done yet. `policy` is borrowed. */
 void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purpose purpose, int round);
 float *orw_ledger_row(const orw_sample_set *set, int row);
+int orw_samples_done(const orw_sample_set *set, int row); /* by such a row of `done`, as far as this rank knows */
 /* A pass of the network over all samples, whose `done` is this row. Afterwards every rank has the results, which `work`
  * writes into the next one. Collective. */
 orw_status orw_fill_row(const orw_sample_set *set, int row, const char *name,
@@ -75,5 +76,12 @@ orw_status orw_partial_save(orw_sample_set *set);
 /* After _begin. What is missing, damaged or of other samples is passed over: all of it can be computed again. */
 orw_status orw_partial_load(orw_sample_set *set);
 void orw_partial_remove(const orw_place *place);
+
+/* ---- cache.c: a round's samples of the reference, in samples.cache. A cache that fails is warned of. ---- */
+
+/* Before any piece is worked on: is there a cache, something left to draw, and no rollout to keep? */
+bool orw_cache_applies(const orw_sample_set *set);
+orw_status orw_cache_load(orw_sample_set *set, bool *found); /* collective */
+void orw_cache_save(const orw_sample_set *set);              /* after orw_draw_samples; rank 0 writes */
 
 #endif

@@ -1,0 +1,56 @@
+# cache.t - samples.cache: runs of one seed draw the base model's samples once, and have the bits of runs without it.
+. "$ORW_ROOT/tests/tap.sh"
+program=$BUILD/bin/finetune
+config=$ORW_ROOT/experiments/finetune/smoke.conf
+small="--set data.size=8 --set model.attention_resolutions=4 --set quality.images=2 --set pretrain.updates=8 --set solver.steps=2
+    --set finetune.batch=16 --set finetune.rounds=2 --set evaluate.count=8 --set parallel.shards=2 --set run.offline.method=offline"
+launch=
+go() { # go FOLDER OPTION...: orw at two values of alpha, and offline
+    folder=$1
+    shift
+    # shellcheck disable=SC2086
+    $launch "$program" "$config" $small --out "$folder" "$@" > log 2>&1
+    status=$?
+    hits=$(grep -c 'takes its samples from samples.cache' log)
+}
+results() { # results FOLDER: the weights, and the metrics with their count of evaluations
+    for run in "$1"/finetune/runs/*-seed*; do
+        "$BUILD/bin/orw" export-weights "$run/policy.h5" weights.safetensors > /dev/null 2>&1 && cksum < weights.safetensors
+        "$BUILD/bin/orw" export "$run/run.h5" metrics | grep -v '^#'
+        rm -f weights.safetensors
+    done
+}
+entries() { find "$1" -type f | wc -l; }
+
+go plain
+wanted=$(results plain)
+is "$status $hits $(echo "$wanted" | grep -c .)" "0 0 9" "without a cache: three runs of two rounds"
+go cached --set samples.cache=cache
+is "$status $hits $(entries cached/finetune/cache)" "0 2 2" "three runs draw their first round once; only offline keeps its second"
+is "$(results cached)" "$wanted" "to the same bits"
+go cached
+like "$status $(grep -c 'replaced' log)" "^0 0$" "the key is no part of a run's identity"
+
+cache=samples.cache=$PWD/cached/finetune/cache
+launch="$ORW_MPIRUN -n 2"
+go ranks --set "$cache"
+launch=
+is "$status $hits" "0 4" "another folder of results finds them by an absolute path, on two ranks"
+is "$(results ranks)" "$wanted" "to the same bits"
+
+go later --set "$cache" --set reward=jpeg_size --set weight.tau=9 --set finetune.rate=1e-3
+is "$status $hits" "0 4" "reward, tau and learning rate do not decide the samples"
+for setting in run.seeds=2 solver.steps=3 finetune.batch=8 finetune.clamp=true parallel.piece=1 pretrain.updates=9; do
+    go "$setting" --set "$cache" --set "$setting" --set finetune.rounds=1 --set run.orw.alpha=0
+    is "$status $hits" "0 1" "$setting does: of two runs only the second finds them"
+done
+
+for file in cached/finetune/cache/*/checkpoint.h5; do truncate -s 3000 "$file"; done
+go damaged --set "$cache"
+is "$status $hits $(grep -c '^warning: samples.cache: round . is drawn again' log)" "0 2 2" "a damaged round is drawn again and replaced"
+is "$(results damaged)" "$wanted" "to the same bits"
+: > file
+go blocked --set "samples.cache=$PWD/file"
+like "$status $(grep -m 1 '^warning: samples.cache' log)" "^0 .*round 1 is not kept: .*file" "a cache that cannot be written stops no run"
+
+done_testing
