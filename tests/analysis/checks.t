@@ -58,11 +58,11 @@ sed -i '$s/\t[^\t]*$/\tnan/' diverged/figures/data/target_image/runs/orw-alpha0.
 judge diverged
 is "$(of diverged C1 verdict)" inconclusive "a seed that diverged is not passed over"
 
-steered() { # steered OUT VARIETY_AT_0 VARIETY_AT_1
+steered() { # steered OUT VARIETY_AT_0 VARIETY_AT_ALPHA [ALPHA [ITS_REWARD]]
     world "$1" steering <<END
-* reward=clip clip.score=difference weight.tau=1 weight.normalise=none reward_mean:0:0.9 dino_share:0.06:0.95 dino_sure:0.6:0.9
+* reward=clip clip.score=difference weight.tau=1 weight.normalise=none reward_mean:0:0.9 dino_share:0.06:0.95 dino_sure:0.6:0.9 dino_variety:0.8:0.5
 orw orw 0 dino_class_variety:0.6:$2
-orw orw 1 dino_class_variety:0.6:$3 reward_mean:0:0.8
+orw orw ${4:-1} dino_class_variety:0.6:$3 reward_mean:0:${5:-0.8}
 END
     judge "$1"
 }
@@ -70,6 +70,12 @@ steered varied 0.4 0.5
 is "$(of varied C6 verdict hacking)" "reproduced|no" "varied trucks"
 steered memorised 0.12 0.14
 is "$(of memorised C6 verdict hacking)" "not reproduced|possible" "one memorised picture"
+steered weaker 0.4 0.5 0.4
+is "$(of weaker C6 verdict changes)" "reproduced with changes|α = 0.4" "another α is named as a change"
+steered costly 0.4 0.5 0.4 0.3
+is "$(of costly C6 verdict)" "not reproduced" "where it keeps a third of the gain"
+steered alike 0.5 0.4 0.4
+is "$(of alike C6 verdict)" "not reproduced" "or less variety among the trucks"
 
 scenes() { # scenes OUT RAFT'S_SCORE ORW'S_PIXEL_VARIANCE
     world "$1" text_image <<END
