@@ -79,7 +79,7 @@ usage() {
   figures    export the tables, draw the figures, write report.html, verdicts.tsv and claims.tsv
   report     the same as figures
   verify     compute every published verdict again from the tables in results/published (seconds), then one published number of each
-             experiment by running its beginning again: is it where single published runs lie?
+             experiment without downloads by running its beginning again: is it where single published runs lie?
 
 Options
   --profile NAME   $("$root/scripts/profiles.sh" | paste -sd '|' | sed 's/|/ | /g')
@@ -231,7 +231,7 @@ experiments() {
         printf '%s\n' "$only"
         return
     fi
-    for conf in "$tree"experiments/{compression-digits,target_image,theory}/"$profile".conf "$tree"experiments/*/"$profile".conf; do
+    for conf in "$tree"experiments/{compression-digits,target_image,theory,text_image,text_image-cubes}/"$profile".conf "$tree"experiments/*/"$profile".conf; do
         # A profile that begins with "# By request" runs under --only alone.
         if [ -f "$conf" ] && ! head -n 1 "$conf" | grep -q '^# By request'; then basename "$(dirname "$conf")"; fi
     done | awk '!seen[$0]++'

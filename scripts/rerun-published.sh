@@ -2,13 +2,14 @@
 # rerun-published.sh [DIR] - computes one published number of each experiment again: the first run of α = 0 (its models, its first rounds, by
 # the published configuration), stopped after its second evaluation, whose mean reward has to lie inside of what single published runs are
 # off by there: t s (1 + 1/n)^½ around their mean; of the theorems the learnt minimiser at α = 1, over two seeds. DIR: results/published.
-# Prints a line per experiment; status 1 where one lies outside.
+# Experiments on downloaded models take an hour to get that far, and are left out. Prints a line per experiment; status 1 where one lies outside.
 # BUILD: the programs. NP: ranks (default 2), never more than there are shards. KEEP=DIR keeps the runs there, and goes on with them when it is called again.
 set -euo pipefail
 export LC_ALL=C
 unset CDPATH
 called_from=$PWD
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
+. scripts/downloads.sh
 . scripts/launch.sh
 . scripts/published.sh
 published=$PWD/results/published
@@ -65,7 +66,12 @@ for list in "$scratch"/published-tables/*/runs.tsv; do
     done > "$scratch/$experiment.published"
     [ -n "$round" ] && [ "$(grep -c . "$scratch/$experiment.published")" -ge 2 ] || continue
 
-    ranks=$("$program" "$conf" --print-config | fewest_shards)
+    config=$("$program" "$conf" --print-config)
+    if inputs_in <<< "$config" | grep -xF -f <(scripts/profiles.sh --downloads "$profile" | tr ' ' '\n' | grep .) > /dev/null; then
+        printf '%s\tnot run again: ./reproduce.sh --profile %s --only %s\n' "$experiment" "$profile" "$experiment"
+        continue
+    fi
+    ranks=$(fewest_shards <<< "$config")
     [ "${ranks:-1}" -lt "${NP:-2}" ] || ranks=${NP:-2}
 
     # As long as it was published with: a shorter run could have another rate. A signal ends it at a round's end, with a checkpoint.

@@ -253,7 +253,7 @@ mkdir -p again/bin
 HERE=$PWD export HERE
 cat > again/bin/target_image <<'END'
 #!/bin/sh
-for a; do [ "$a" != --print-config ] || { printf '[sweep]\norw = 0,0.3\noffline = 0\nseeds = 1,2,3\n[x]\ny = 1\n'; exit; }; done
+for a; do [ "$a" != --print-config ] || { printf '[sweep]\norw = 0,0.3\noffline = 0\nseeds = 1,2,3\n[base]\ninit = %s\n' "${BASE:-none}"; exit; }; done
 printf '%s\n' "$*" > "$HERE/arguments"
 while [ $# -gt 0 ]; do [ "$1" != --out ] || out=$2; shift; done
 mkdir -p "$out/target_image/runs/orw-alpha0-seed1"
@@ -274,5 +274,13 @@ like "$(cat arguments)" "standard.conf --out .* --run orw-alpha0-seed1$" "by the
 exists stopped "and no more of it than is needed"
 rerun 0.972
 is "$status $(printf '%s' "$out" | cut -f 5)" "1 outside" "one that they do not give lies outside"
+cp -R public/standard public/evidence
+rerun 0.968
+is "$status $(printf '%s' "$out" | cut -f 5)" "0 inside" "a profile with downloads: an experiment without any runs again"
+rm arguments
+export BASE=ddpm-cifar10
+rerun 0.972
+is "$status $out" "0 target_image${tab}not run again: ./reproduce.sh --profile evidence --only target_image" "one on a downloaded model is left out, which is said"
+is "$(cat arguments 2> /dev/null)" "" "and is not started"
 
 done_testing
