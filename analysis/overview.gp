@@ -10,9 +10,9 @@ small = "compression/orw-"
 truck = "steering/orw-alpha"
 array heading[3] = ["reward: an even digit", "reward: a small JPEG file", "reward: SigLIP's score of “an image of a truck”"]
 array sheet[12] = ["target_image/base", logit."0.8-seed3001", logit."0.3-seed3001", logit."0-seed3001", \
-                  "compression/base", small."alpha0.5-seed3001", small."alpha0-seed3001", small."tau10-rounds20-alpha0-seed3001", \
+                  "compression/base", small."alpha0.5-seed3001", small."alpha0.1-seed3001", small."alpha0-seed3001", \
                   "steering/base", "steering/offline-alpha0-seed3001", truck."0.4-seed3001", truck."0-seed3001"]
-array caption[12] = ["base model", "α = 0.8", "α = 0.3", "α = 0", "base model", "α = 0.5, τ = 2.3", "α = 0, τ = 2.3", "α = 0, τ = 10", \
+array caption[12] = ["base model", "α = 0.8", "α = 0.3", "α = 0", "base model", "α = 0.5", "α = 0.1", "α = 0", \
                     "base model", "offline", "α = 0.4", "α = 0"]
 set multiplot
 do for [i = 1:12] {
