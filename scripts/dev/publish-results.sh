@@ -3,7 +3,8 @@
 # a folder of results (as ./reproduce.sh fills it) into results/published/PROFILE: the table of claims, times, and per experiment an archive with the
 # tables and provenance of every run, its table of methods, the final samples of one seed per setting, and the figures that a page links to.
 # results/published stays within 300 files and 12 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
-# published before and is not among these results stays as it is; to withdraw it, remove its files first.
+# published before and is not among these results stays as it is; to withdraw it, remove its files first. One that is among them is replaced;
+# to add runs to the published ones, put those into RESULTS_DIR with scripts/beside-published.sh and draw the figures.
 #
 #   --profile NAME   whose results these are (default: the one that times.tsv names)
 #   --tables         the tables alone, no figures and no samples: numbers that others' runs are held against
@@ -73,7 +74,9 @@ rm -rf "$stage/figures/data"
 [ -z "$tables_alone" ] || echo "Numbers to hold one's own runs against; no evidence for a claim." > "$stage/tables-alone.txt"
 
 take_tables() { # take_tables EXPERIMENT
-    local from=$results/figures/data/$1 at=$tables/$1 file
+    local from=$results/figures/data/$1 at=$tables/$1 file gone=0
+    for file in "$at"/runs/*-seed*; do [ ! -d "$file" ] || [ -d "$from/${file#"$at/"}" ] || gone=$((gone + 1)); done
+    [ $gone -eq 0 ] || say "$1: published runs that these results lack are withdrawn: $gone (scripts/beside-published.sh keeps them)"
     rm -rf "$at"
     mkdir "$at"
     measured_tables "$from" | (cd "$from" && xargs -r cp --parents -t "$at")
@@ -141,7 +144,12 @@ for folder in "$tables"/*/; do
     experiment=$(basename "$folder")
     took=''
     if [ -d "$results/figures/data/$experiment" ]; then took=$(times_of "$experiment" "$results/times.tsv"); else say "$experiment stays as it was published"; fi
-    if [ -n "$took" ]; then printf '%s\n' "$took"; else times_of "$experiment" "$to/$profile/times.tsv"; fi >> "$stage/times.tsv"
+    {
+        # Published runs beside the new ones keep their times.
+        if [ -z "$took" ] || [ -d "$results/$experiment/published" ]; then times_of "$experiment" "$to/$profile/times.tsv"; fi > "$work/times"
+        cat "$work/times"
+        [ -z "$took" ] || grep -vxFf "$work/times" <<< "$took" || true
+    } >> "$stage/times.tsv"
     pack_tables "${folder%/}" "$stage/$experiment.tar.gz"
     rm -f "$stage/$experiment-methods.tsv"
     if [ "$(cat "$folder/rules.txt")" -lt 5 ] && analysis/legacy/methods/compare.pl "$folder" > /dev/null; then cp "$folder/methods.tsv" "$stage/$experiment-methods.tsv"; fi

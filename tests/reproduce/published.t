@@ -128,6 +128,23 @@ mv other-figures results/figures/target_image
 run publish results
 is "$(sums)" "$before" "removed there, it goes with the next"
 
+# Runs are added on a machine that has the published ones only as tables.
+cp -R public kept
+world later 3 0.96
+sed -i 's/^x/y/; s/7200/1800/' later/times.tsv
+mkdir later/target_image/published
+publish later > /dev/null
+run publish later
+is "$(cut -f 1,5 public/standard/times.tsv | tail -n +2 | paste -sd ' ')" "x${tab}7200 y${tab}1800" "the times of added runs join the published ones, once"
+is "$(printf '%s' "$out" | grep -c withdrawn)" 0 "and no run is withdrawn"
+world fewer 2 0.96
+sed -i 's/^x/z/' fewer/times.tsv
+run publish fewer
+like "$out" "target_image: published runs that these results lack are withdrawn: 4 " "results without the published runs replace them, which is said"
+is "$(cut -f 1 public/standard/times.tsv | tail -n +2)" z "and their times"
+rm -r public
+mv kept public
+
 # Too large: nothing changes.
 head -c 26000000 /dev/zero > results/figures/target_image/large.png
 before=$(sums)
