@@ -79,7 +79,7 @@ usage() {
   figures    export the tables, draw the figures, write report.html, verdicts.tsv and claims.tsv
   report     the same as figures
   verify     compute every published verdict again from the tables in results/published (seconds), then one published number of each
-             experiment without downloads by running its beginning again: is it where single published runs lie?
+             experiment by running its beginning again: is it where single published runs lie? It names those that it leaves out
 
 Options
   --profile NAME   $("$root/scripts/profiles.sh" | paste -sd '|' | sed 's/|/ | /g')

@@ -2,7 +2,7 @@
 # rerun-published.sh [DIR] - computes one published number of each experiment again: the first run of α = 0 (its models, its first rounds, by
 # the published configuration), stopped after its second evaluation, whose mean reward has to lie inside of what single published runs are
 # off by there: t s (1 + 1/n)^½ around their mean; of the theorems the learnt minimiser at α = 1, over two seeds. DIR: results/published.
-# Experiments on downloaded models take an hour to get that far, and are left out. Prints a line per experiment; status 1 where one lies outside.
+# Experiments on downloaded models take an hour to get that far; they are left out, as are those without such runs. Prints a line per experiment; status 1 where one lies outside.
 # BUILD: the programs. NP: ranks (default 2), never more than there are shards. KEEP=DIR keeps the runs there, and goes on with them when it is called again.
 set -euo pipefail
 export LC_ALL=C
@@ -50,6 +50,7 @@ judge() {
             printf "%s\t%s\t%.4g\tpublished %.4g, %s %.4g to %.4g\t%s\n", e, what, v, m, runs == 1 ? "single runs" : runs " seeds", m - h, m + h, in_it ? "inside" : "outside"
             exit !in_it }'
 }
+leave_out() { printf '%s\tnot run again: ./reproduce.sh --profile %s --only %s\n' "$experiment" "$profile" "$experiment"; }
 outside=0
 for list in "$scratch"/published-tables/*/runs.tsv; do
     tables=$(dirname "$list")
@@ -58,17 +59,17 @@ for list in "$scratch"/published-tables/*/runs.tsv; do
     program=$build/bin/${experiment%%-*}
     [ -f "$conf" ] && [ -x "$program" ] || die "$conf, $program: missing, expected the experiment and its program"
     seed=$(awk -F '\t' '!/^#/ && $2 == "orw" && $3 == 0 && $5 == "yes" { print $4 }' "$list" | sort -n | head -n 1)
-    [ -n "$seed" ] || continue
+    [ -n "$seed" ] || { leave_out; continue; }
     name=$(awk -F '\t' -v seed="$seed" '$2 == "orw" && $3 == 0 && $4 == seed && $5 == "yes" { print $1; exit }' "$list")
     round=$(value_at "$tables/runs/$name/evaluation.tsv" round 2)
     awk -F '\t' '!/^#/ && $2 == "orw" && $3 == 0 && $5 == "yes" { print $1 }' "$list" | while IFS= read -r run; do
         value_at "$tables/runs/$run/evaluation.tsv" reward_mean 2
     done > "$scratch/$experiment.published"
-    [ -n "$round" ] && [ "$(grep -c . "$scratch/$experiment.published")" -ge 2 ] || continue
+    [ -n "$round" ] && [ "$(grep -c . "$scratch/$experiment.published")" -ge 2 ] || { leave_out; continue; }
 
     config=$("$program" "$conf" --print-config)
     if inputs_in <<< "$config" | grep -xF -f <(scripts/profiles.sh --downloads "$profile" | tr ' ' '\n' | grep .) > /dev/null; then
-        printf '%s\tnot run again: ./reproduce.sh --profile %s --only %s\n' "$experiment" "$profile" "$experiment"
+        leave_out
         continue
     fi
     ranks=$(fewest_shards <<< "$config")

@@ -299,5 +299,12 @@ export BASE=ddpm-cifar10
 rerun 0.972
 is "$status $out" "0 target_image${tab}not run again: ./reproduce.sh --profile evidence --only target_image" "one on a downloaded model is left out, which is said"
 is "$(cat arguments 2> /dev/null)" "" "and is not started"
+unset BASE
+mkdir regularised
+tar -xzf public/evidence/target_image.tar.gz -C regularised
+sed -i "/${tab}orw${tab}0${tab}/d" regularised/target_image/runs.tsv
+tar -czf public/evidence/target_image.tar.gz -C regularised target_image
+rerun 0.972
+is "$status $out" "0 target_image${tab}not run again: ./reproduce.sh --profile evidence --only target_image" "so is one without a run at α = 0"
 
 done_testing
