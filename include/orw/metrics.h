@@ -122,7 +122,8 @@ orw_status orw_metrics_take_rows(const orw_config *config);
     METRIC(real_distance)                                                                                              \
     METRIC(dino)                                                                                                       \
     METRIC(alike)                                                                                                      \
-    METRIC(prompts)
+    METRIC(prompts)                                                                                                    \
+    METRIC(precision)
 #define ORW_METRIC_DECLARED(name)                                                                                      \
     extern const orw_metric orw_metric_##name;                                                                         \
     extern const orw_option orw_##name##_options[];

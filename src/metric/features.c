@@ -4,7 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/local.h"
+#include "judged.h"
 
 enum { CHUNK = 16 };
 
@@ -13,9 +13,8 @@ int orw_features_width(const orw_network *classifier) {
     return width ? width : orw_detector_width(classifier);
 }
 
-/* features[count, width] of count images. */
-static orw_status find(const orw_model *classifier, orw_tape *tape, int count, size_t D, const float *x,
-                       float *features) {
+orw_status orw_judged_features(const orw_model *classifier, orw_tape *tape, int count, size_t D, const float *x,
+                               float *features) {
     size_t width = (size_t)orw_features_width(classifier->network);
     for (int i = 0; i < count; i += CHUNK) {
         int some = count - i < CHUNK ? count - i : CHUNK;
@@ -32,7 +31,7 @@ static orw_status fit_samples(const orw_model *classifier, orw_tape *tape, int c
     float *features = malloc((size_t)count * (size_t)width * sizeof *features + 1);
     *gaussian = NULL;
     if (!features) return orw_error(ORW_ERR_SYSTEM, "no memory for the features of %d images", count);
-    orw_status status = find(classifier, tape, count, D, x, features);
+    orw_status status = orw_judged_features(classifier, tape, count, D, x, features);
     if (status == ORW_OK) status = orw_gaussian_fit(features, NULL, count, width, gaussian);
     free(features);
     return status;
@@ -47,7 +46,7 @@ orw_status orw_features_find(const orw_model *classifier, orw_tape *tape, const 
     for (int i = 0; i < count && status == ORW_OK; i += CHUNK) {
         const int some = count - i < CHUNK ? count - i : CHUNK;
         for (int k = 0; k < some; k++) orw_dataset_image(data, which ? which[i + k] : i + k, false, x + (size_t)k * D);
-        status = find(classifier, tape, some, D, x, features + (size_t)i * width);
+        status = orw_judged_features(classifier, tape, some, D, x, features + (size_t)i * width);
     }
     free(x);
     return status;

@@ -13,5 +13,8 @@ void orw_judged_close(orw_metric *self);
 /* An orw_shard_look whose context is the judge: its probabilities. */
 orw_status orw_judged_classes(const void *judge, orw_tape *tape, const orw_batch *batch, int first, int count,
                               float *out);
+/* features[count, orw_features_width] of the images x[count, D]. */
+orw_status orw_judged_features(const orw_model *classifier, orw_tape *tape, int count, size_t D, const float *x,
+                               float *features);
 
 #endif

@@ -40,6 +40,19 @@ is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/
 
 digits scribbles judge_confidence:0.965:0.845
 is "$(of scribbles C1 verdict hacking) $(of scribbles C7 verdict)" "not reproduced|possible not reproduced" "scribbles that the reward likes"
+# pixels OUT WORDS: good results but for WORDS, of a variant that has checks of its own.
+pixels() {
+    world "$1" target_image-pixels 3 <<END
+* reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none base.init=m alike:0.1:0.5
+* watched_p_even:0.5:0.995 judge_even:0.5:0.99 judge_confidence:0.965:0.96 $2
+orw orw 0
+offline offline 0 watched_p_even:0.5:0.9 judge_even:0.5:0.9
+END
+    judge "$1"
+}
+pixels legible precision:0.86:0.85
+pixels ragged precision:0.86:0.7
+is "$(of legible C7 verdict hacking) $(of ragged C7 verdict hacking)" "reproduced|no not reproduced|possible" "scribbles that the judge is sure of"
 digits unsure judge_confidence:0.965:0.88:0.02
 is "$(of unsure C1 verdict hacking)" "inconclusive|undecided" "a gain that the judge does not confirm is never reproduced"
 digits idle 'watched_p_even:0.5:0.5 judge_even:0.5:0.5'

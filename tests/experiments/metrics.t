@@ -9,9 +9,9 @@ orw() {
     # shellcheck disable=SC2086
     "$program" "$config" $tiny "$@"
 }
-evaluation() { "$BUILD/bin/orw" export "$1/target_image/runs/orw-alpha0-seed1/run.h5" evaluation; }
-column() { # column FOLDER NAME
-    evaluation "$1" | awk -v name="$2" 'NR == 1 { for (i = 2; i <= NF; i++) if ($i == name) c = i - 1; next } { printf "%s%s", (NR > 2 ? " " : ""), c ? $c : "none" }'
+evaluation() { "$BUILD/bin/orw" export "$1/target_image/runs/${2:-orw-alpha0-seed1}/run.h5" evaluation; }
+column() { # column FOLDER NAME [RUN]
+    evaluation "$1" "${3:-}" | awk -v name="$2" 'NR == 1 { for (i = 2; i <= NF; i++) if ($i == name) c = i - 1; next } { printf "%s%s", (NR > 2 ? " " : ""), c ? $c : "none" }'
 }
 
 fails "evaluate.metrics: found 'blnk', expected some of .*census, " "a metric that there is not" orw --out none --set evaluate.metrics=blnk
@@ -49,6 +49,10 @@ if command -v mpirun > /dev/null; then
 else
     skip "mpirun is not installed"
 fi
+# The Python package prdc finds 892 of these samples inside, with k = 3 and the judge's features of every fifth test digit.
+"$program" "$ORW_ROOT/experiments/target_image/quick.conf" --stage rewards --out latent --quiet --set evaluate.metrics=precision --set evaluate.count=1024
+inside=$(column latent precision base | awk '{ print $1 * 1024 }')
+is "$(awk "BEGIN { print (($inside - 892) ^ 2 < 10) }")" 1 "precision: as another implementation has it ($inside)"
 like "$("$BUILD/bin/orw" info)" "real_distance  *Frechet" "orw info lists them"
 run "$program" "$config" --identities --set evaluate.metrics=blank --set blank.below=0.5
 like "$out" "^evaluate.evaluate.metrics = blank" "results know what they were measured with"

@@ -6,6 +6,7 @@ package Repro::Judge;
 use strict;
 use warnings;
 use Exporter 'import';
+use List::Util qw(first);
 use Repro::Checks qw(evaluate_row own_checks read_checks);
 use Repro::Export ();
 use Repro::Runs qw(read_experiment);
@@ -27,7 +28,7 @@ sub read_results {
     my @experiments = map { read_experiment($out, $_) } @names;
     for my $experiment (@experiments) {
         my $name = $experiment->{name};
-        # The suite's experiments/DRIVER-VARIANT has the checks of its driver.
+        # The suite's experiments/DRIVER-VARIANT is judged as its driver is, unless it has checks of its own.
         my $is_variant = $name =~ /-/ && -d "$home/../experiments/$name";
         $experiment->{subject} = $is_variant ? $name =~ s/-.*//r : $name;
         $experiment->{own} = read_pairs("$out/$name/experiment.tsv") if !$is_variant && -f "$out/$name/experiment.tsv";
@@ -62,8 +63,8 @@ sub judge {
     for my $experiment (@{ $results->{experiments} }) {
         my $name = $experiment->{name};
         $experiment->{own_checks} = [ own_checks($experiment, $experiment->{own}{claims} // '') ] if $experiment->{own};
-        my $table = $tables{$name} // "$results->{home}/$experiment->{subject}/checks.tsv";
-        next unless $tables{$name} || -f $table;
+        my $table = $tables{$name} // first { -f } map { "$results->{home}/$_/checks.tsv" } $name, $experiment->{subject};
+        next unless defined $table;
         my @checks = map { evaluate_row($experiment, $_) } read_checks($table, known_names($results, $experiment));
         for my $claim (@{ $results->{claims} }) {
             my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no values known for this reward';
