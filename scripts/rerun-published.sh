@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# rerun-published.sh [DIR] - computes one published number of each experiment again: the first run of the least α (its models, its first rounds, by
+# rerun-published.sh [DIR] - computes one published number of each experiment again: the first run of α = 0 (its models, its first rounds, by
 # the published configuration), stopped after its second evaluation, whose mean reward has to lie inside of what single published runs are
 # off by there: t s (1 + 1/n)^½ around their mean; of the theorems the learnt minimiser at α = 1, over two seeds. DIR: results/published.
 # Experiments on downloaded models take an hour to get that far; they are left out, as are those without such runs. Prints a line per experiment; status 1 where one lies outside.
@@ -58,10 +58,11 @@ for list in "$scratch"/published-tables/*/runs.tsv; do
     conf=experiments/$experiment/$profile.conf
     program=$build/bin/${experiment%%-*}
     [ -f "$conf" ] && [ -x "$program" ] || die "$conf, $program: missing, expected the experiment and its program"
-    read -r name alpha < <(awk -F '\t' '!/^#/ && $2 == "orw" && $5 == "yes" { print $1, $3, $4 }' "$list" | sort -k2,2g -k3,3n | cut -d ' ' -f 1,2) ||
-        { leave_out; continue; }
+    seed=$(awk -F '\t' '!/^#/ && $2 == "orw" && $3 == 0 && $5 == "yes" { print $4 }' "$list" | sort -n | head -n 1)
+    [ -n "$seed" ] || { leave_out; continue; }
+    name=$(awk -F '\t' -v seed="$seed" '$2 == "orw" && $3 == 0 && $4 == seed && $5 == "yes" { print $1; exit }' "$list")
     round=$(value_at "$tables/runs/$name/evaluation.tsv" round 2)
-    awk -F '\t' -v alpha="$alpha" '!/^#/ && $2 == "orw" && $3 == alpha && $5 == "yes" { print $1 }' "$list" | while IFS= read -r run; do
+    awk -F '\t' '!/^#/ && $2 == "orw" && $3 == 0 && $5 == "yes" { print $1 }' "$list" | while IFS= read -r run; do
         value_at "$tables/runs/$run/evaluation.tsv" reward_mean 2
     done > "$scratch/$experiment.published"
     [ -n "$round" ] && [ "$(grep -c . "$scratch/$experiment.published")" -ge 2 ] || { leave_out; continue; }
@@ -90,7 +91,7 @@ for list in "$scratch"/published-tables/*/runs.tsv; do
     job=''
     [ -n "$value" ] || die "$experiment: no second evaluation: $(tail -n 1 "$scratch/$experiment.log")"
     awk '{ s += $1; of[NR] = $1 } END { m = s / NR; for (i = 1; i <= NR; i++) q += (of[i] - m) ^ 2; print m, sqrt(q / (NR - 1)), NR }' \
-        "$scratch/$experiment.published" | judge "$experiment" "mean reward after $round rounds, alpha=$alpha" "$value" 1 || outside=1
+        "$scratch/$experiment.published" | judge "$experiment" "mean reward after $round rounds, alpha=0" "$value" 1 || outside=1
 done
 
 # The theorems have tables in place of runs: measured and standard_error over the published seeds.

@@ -273,10 +273,9 @@ cat > again/bin/target_image <<'END'
 for a; do [ "$a" != --print-config ] || { printf '[sweep]\norw = 0,0.3\noffline = 0\nseeds = 1,2,3\n[base]\ninit = %s\n' "${BASE:-none}"; exit; }; done
 printf '%s\n' "$*" > "$HERE/arguments"
 while [ $# -gt 0 ]; do [ "$1" != --out ] || out=$2; shift; done
-run=$out/target_image/runs/$(sed 's/.* //' "$HERE/arguments")
-mkdir -p "$run"
+mkdir -p "$out/target_image/runs/orw-alpha0-seed1"
 trap 'echo stopped > "$HERE/stopped"; exit 75' USR1
-printf '# round\treward_mean\n0\t0.45\n10\t%s\n' "$(cat "$HERE/value")" > "$run/run.h5"
+printf '# round\treward_mean\n0\t0.45\n10\t%s\n' "$(cat "$HERE/value")" > "$out/target_image/runs/orw-alpha0-seed1/run.h5"
 while :; do sleep 1; done
 END
 printf '#!/bin/sh\ncat "$2"\n' > again/bin/orw
@@ -306,10 +305,6 @@ tar -xzf public/evidence/target_image.tar.gz -C regularised
 sed -i "/${tab}orw${tab}0${tab}/d" regularised/target_image/runs.tsv
 tar -czf public/evidence/target_image.tar.gz -C regularised target_image
 rerun 0.972
-like "$(cat arguments) $out" "--run orw-alpha0.3-seed1 .*rounds, alpha=0.3" "without a run at α = 0, the least α runs again"
-sed -i "/${tab}orw${tab}/d" regularised/target_image/runs.tsv
-tar -czf public/evidence/target_image.tar.gz -C regularised target_image
-rerun 0.972
-is "$status $out" "0 target_image${tab}not run again: ./reproduce.sh --profile evidence --only target_image" "one without a run of orw is left out"
+is "$status $out" "0 target_image${tab}not run again: ./reproduce.sh --profile evidence --only target_image" "so is one without a run at α = 0"
 
 done_testing
