@@ -1,5 +1,5 @@
-/* precision.c - the share of samples that lie among real images in the judge's features. Unlike a Frechet distance it
- * does not charge for mode collapse, and unlike the judge's confidence it falls on scribbles. */
+/* precision.c - the share of samples that lie among real images in the judge's features. Each sample counts by itself,
+ * so variety does not enter; unlike the judge's confidence it falls on scribbles. */
 #include <stdlib.h>
 
 #include "judged.h"
