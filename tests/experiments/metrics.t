@@ -50,9 +50,19 @@ else
     skip "mpirun is not installed"
 fi
 # The Python package prdc finds 892 of these samples inside, with k = 3 and the judge's features of every fifth test digit.
-"$program" "$ORW_ROOT/experiments/target_image/quick.conf" --stage rewards --out latent --quiet --set evaluate.metrics=precision --set evaluate.count=1024
+latent() {
+    "$@" "$ORW_ROOT/experiments/target_image/quick.conf" --stage rewards --quiet --set evaluate.metrics=precision --set evaluate.count=1024 --set parallel.shards=2
+}
+latent "$program" --out latent
 inside=$(column latent precision base | awk '{ print $1 * 1024 }')
 is "$(awk "BEGIN { print (($inside - 892) ^ 2 < 10) }")" 1 "precision: as another implementation has it ($inside)"
+if command -v mpirun > /dev/null; then
+    # shellcheck disable=SC2086
+    latent $ORW_MPIRUN -n 2 "$program" --out latent-two
+    is "$(column latent-two precision base)" "$(column latent precision base)" "and the same on two ranks"
+else
+    skip "mpirun is not installed"
+fi
 like "$("$BUILD/bin/orw" info)" "real_distance  *Frechet" "orw info lists them"
 run "$program" "$config" --identities --set evaluate.metrics=blank --set blank.below=0.5
 like "$out" "^evaluate.evaluate.metrics = blank" "results know what they were measured with"
