@@ -11,7 +11,7 @@ of() {
     awk -F '\t' -v claim="$claim" -v names="$*" 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i }
         $1 == claim { for (i = 1; i <= split(names, name, " "); i++) printf "%s%s", (i > 1 ? "|" : ""), $at[name[i]] }' "$file"
 }
-# digits OUT WORDS [SEEDS]: the paper's settings and good results, but for WORDS.
+# digits OUT WORDS [SEEDS [GROUP OF THE LOGIT AT ALPHA 0]]: the paper's settings and good results, but for WORDS.
 digits() {
     world "$1" target_image "${3:-3}" <<END
 * reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none base.init=m alike:0.1:0.5 judge_effective_digits:10:3:0
@@ -22,7 +22,7 @@ orw orw 0.3
 orw orw 0.8
 offline offline 0 watched_p_even:0.5:0.9 judge_even:0.5:0.9
 * even_digit.score=logit weight.tau=0.05
-logit orw 0 digit0:0.1:0.99 judge_effective_digits:10:1
+${4:-logit} orw 0 digit0:0.1:0.99 judge_effective_digits:10:1
 logit orw 0.3 judge_effective_digits:10:3
 logit orw 0.8 judge_effective_digits:10:6
 END
@@ -37,6 +37,9 @@ is "$(of good C2 verdict changes beside)" \
     "reproduced with changes|logit reward, τ = 0.05|at the stated settings not reproduced: 3 digits at α = 0, 0.3, 0.8" "changes are named, beside the stated result"
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
+
+digits partial '' 3 logit-mild
+is "$(of partial C2 verdict changes)" "not reproduced|-" "a group with a longer name does not stand in for missing runs"
 
 digits scribbles judge_confidence:0.965:0.845
 is "$(of scribbles C1 verdict hacking) $(of scribbles C7 verdict)" "not reproduced|possible not reproduced" "scribbles that the reward likes"
@@ -97,14 +100,14 @@ orw orw 0
 orw-w2 orw 0.2 alignment:0.5:0.9:0.002 embedding_distance:0.8:0.3 prompt_variance:0.1:$3
 raft raft 0 alignment:0.5:$2
 raft raft 0.2
-raft-other raft 0.2 alignment:0.5:0.99
+raft-w2 raft 0.2 alignment:0.5:0.99
 reft reft 0
 reft reft 0.2
 END
     judge "$1"
 }
 scenes ahead 0.8 0.05
-is "$(of ahead C8 verdict)|$(of ahead C13 verdict)" "reproduced with changes|" "ORW ahead of all four rivals, by orw-w2 for lack of orw, and by raft but not raft-other; scenes say nothing of cubes"
+is "$(of ahead C8 verdict)|$(of ahead C13 verdict)" "reproduced with changes|" "ORW ahead of all four rivals, by orw-w2 for lack of orw, and by raft but not raft-w2; scenes say nothing of cubes"
 "$steps" draw --out ahead > /dev/null
 is "$(tail -n 3 ahead/figures/data/text_image/table-1.dat | cut -f 6 | paste -sd '|')" "30.88 / 2.81|32.03 / 3.63|35.46 / 4.21" "Table 1 has the paper's values beside orw-w2 too"
 scenes behind 0.95 0.05

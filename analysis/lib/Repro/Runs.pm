@@ -128,13 +128,14 @@ sub read_experiment {
     return { name => $name, data => $data, settings => [ settings_of(@runs) ], left_out => \@left_out, incomplete => scalar grep { $_->{complete} ne 'yes' } @listed };
 }
 
-# The settings that GROUP:ALPHA names; without ALPHA those of every alpha, and of * all. Where GROUP has none, those of the groups GROUP-ANYTHING.
+# The settings that GROUP:ALPHA names; without ALPHA those of every alpha, and of * all. Where GROUP has none, those of GROUP-w2,
+# which holds the runs with alpha > 0 where they have a learning rate of their own.
 sub select_settings {
     my ($experiment, $selector) = @_;
     my ($group, $alpha) = split /:/, $selector, 2;
     my @settings = grep { !defined $alpha || $_->{alpha} == $alpha } @{ $experiment->{settings} };
     my @named = grep { $group eq '*' || $_->{group} eq $group } @settings;
-    return @named ? @named : grep { index($_->{group}, "$group-") == 0 } @settings;
+    return @named ? @named : grep { $_->{group} eq "$group-w2" } @settings;
 }
 
 sub uses_paper_loss {
