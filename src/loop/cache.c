@@ -13,7 +13,7 @@ enum { ROWS = ORW_ROW_BROKEN - ORW_ROW_EVALUATIONS + 1 }; /* of the ledger, whic
 
 /* Of a line of the run's identity. What is not known to come after the drawing counts: it only costs a hit. */
 static bool decides_samples(const orw_config *config, const char *line) {
-    static const char *const later[] = {"reward", "clip.", "dino.", "evaluate."};
+    static const char *const later[] = {"reward", "clip.", "even_digit.", "python.", "dino", "evaluate."};
     const orw_option *option = orw_config_option(config, ORW_FORMAT("%.*s", (int)strcspn(line, " \n"), line));
     for (size_t i = 0; i < sizeof later / sizeof *later; i++)
         if (strncmp(line, later[i], strlen(later[i])) == 0) return false;
