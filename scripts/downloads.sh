@@ -8,6 +8,7 @@ inputs_in() {
         { key = section "." $1; value[key] = $2 }
         key ~ /(^|\.)(data\.set|init|start|teacher|guide)$/ { sub(/:(train|test)$/, "", $2); print $2 }
         key ~ /\.rewards?$/ && $2 ~ /(^|[^a-z_:])clip/ { clip = 1 }
+        key ~ /(^|\.)base\.prompts$/ && $2 != "" { clip = 1 }
         key ~ /\.metrics$/ && $2 ~ /dino|prompts/ { dino = 1 }
         END { if (clip) print value["clip.model"]; if (dino) print value["dino.model"] }'
 }

@@ -121,6 +121,8 @@ orw_status orw_prompted_make_base(const orw_config *config, orw_model *model) {
     orw_prompting how;
     *model = (orw_model){.network = NULL};
     ORW_CALL(read_keys(config, &list, &how));
+    if (how.pace != ORW_PROMPTED_PACE && orw_network_has_texts(plain.network))
+        orw_warn("base.pace has no effect: base.init has its input for texts already");
     const orw_status status = orw_prompted_make(&how, &plain, model);
     if (status != ORW_OK) orw_model_clear(model);
     return status;

@@ -127,10 +127,10 @@ static orw_status run(orw_program *program) {
     if (experiment.judge_section && strcmp(orw_config_text(config, "data.set"), "none") == 0 &&
         driver->load == orw_classes_load)
         return orw_error(ORW_ERR_INPUT, "experiment.judge: found %s, expected none, or a data.set with classes", judge);
-    /* Metrics that read a reward's key: reward.quality, reward.text. */
-    experiment.host.reads = orw_metrics_has(config, "file_sizes")                                ? "jpeg_size"
-                            : orw_metrics_has(config, "named") && driver->load != load_with_text ? "clip"
-                                                                                                 : NULL;
+    /* Metrics read reward.quality and reward.text, base.prompts reads clip.model. */
+    const bool reads_clip =
+        (orw_metrics_has(config, "named") && driver->load != load_with_text) || orw_prompted_is_asked(config);
+    experiment.host.reads = orw_metrics_has(config, "file_sizes") ? "jpeg_size" : reads_clip ? "clip" : NULL;
     const orw_status status = orw_experiment_run(&experiment);
     orw_classes_clear(&own.classes);
     return status;

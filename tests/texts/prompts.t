@@ -43,6 +43,10 @@ tune --set 'base.prompts=a white dog|a black cat' --set base.pace=3 --stage rewa
 is "$(echo keys/finetune/base*)" keys/finetune/base "the same prompts are the same model"
 tune --set 'base.prompts=a white dog | a frog' --set base.pace=3 --stage rewards --out keys 2> /dev/null
 exists keys/finetune/runs/base.replaced-1 "others are another"
+tune --set 'base.prompts=a dog | a cat' --set reward=brightness --set "clip.model=$encoder" --out bright
+is $? 0 "clip.model reads the prompts under another reward, too"
+tune --set base.init=./two.h5 --set 'base.prompts=a dog | a cat' --set base.pace=300 --stage rewards --out again 2> said
+like "$(cat said)" "warning: base.pace has no effect" "a model that has its input keeps its pace"
 fails "base.prompts: prompt 2 is empty" "an empty prompt" tune --set 'base.prompts=a dog | | a cat' --out no
 fails "base.prompts: found 'a dog' twice" "one twice" tune --set 'base.prompts=a dog | a dog | a cat' --out no
 fails "data.set: found sprites beside base.prompts" "beside images" tune --set 'base.prompts=a dog | a cat' --set data.set=sprites --out no
