@@ -8,7 +8,7 @@ samples = "results/published/evidence/samples/"
 logit = "target_image/orw-even_digit.scorelogit-tau0.05-alpha"
 small = "compression/orw-"
 truck = "steering/orw-alpha"
-array heading[3] = ["reward: an even digit", "reward: a small JPEG file", "reward: SigLIP's score of “an image of a truck”"]
+array heading[3] = ["reward: the logit of an even digit", "reward: a small JPEG file", "reward: SigLIP's score of “an image of a truck”"]
 array sheet[12] = ["target_image/base", logit."0.8-seed3001", logit."0.3-seed3001", logit."0-seed3001", \
                   "compression/base", small."alpha0.5-seed3001", small."alpha0.1-seed3001", small."alpha0-seed3001", \
                   "steering/base", "steering/offline-alpha0-seed3001", truck."0.4-seed3001", truck."0-seed3001"]
