@@ -10,6 +10,7 @@
 #include "kernels_narrow.part.h"
 #include "kernels_normalise.part.h"
 #include "kernels_winograd.part.h"
+#include "kernels_winograd_product.part.h"
 
 #include "kernels_attention.part.h"
 #include "kernels_dense.part.h"
@@ -36,6 +37,8 @@ const struct orw_kernels TABLE(ORW_KERNELS) = {
     .winograd_output = winograd_output,
     .winograd_weights = winograd_weights,
     .winograd_add_weights = winograd_add_weights,
+    .winograd_product = winograd_product,
+    .winograd_weights_product = winograd_weights_product,
     .transpose = transpose_matrix,
     .convolve_narrow = convolve_narrow,
     .convolve_weights_narrow = convolve_weights_narrow,

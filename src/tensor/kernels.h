@@ -46,7 +46,7 @@ struct orw_convolution {
 struct orw_convolution_weights {
     const float *input; /* as above */
     size_t input_row, input_plane;
-    int stride, channels, taps; /* stride ORW_NUMBERS: of the gradient's pixels too */
+    int stride, channels, taps;
     size_t offset[ORW_TERMS];
     const float *gradient; /* blocked; element of pixel (0, 0) */
     size_t gradient_row, gradient_plane;
@@ -73,6 +73,12 @@ struct orw_tiles {
     int down, across;        /* tiles of one image */
     int first, count, total; /* which tiles; of all images */
     size_t position;         /* floats; winograd_output only */
+};
+
+/* The product for one of the 36 numbers of some transformed tiles. */
+struct orw_tile_product {
+    int tiles, channels, outputs; /* outputs: a multiple of the vector width */
+    float *dense;                 /* scratch for `tiles` times the blocks of channels and of outputs */
 };
 
 /* z = x scale + shift per channel of one image, y = z or silu(z). */
@@ -137,6 +143,10 @@ struct orw_kernels {
     void (*winograd_output)(const struct orw_tiles *tiles, const float *m, const float *initial, float *y, bool add);
     void (*winograd_weights)(const struct orw_weight_order *order, const float *w, int row, float *u, size_t position);
     void (*winograd_add_weights)(const struct orw_weight_order *order, const float *u, size_t position, float *w);
+    /* m[tiles, outputs] = v u, and u = or += v' m. Each pointer is to one number's place in its transform's result. */
+    void (*winograd_product)(const struct orw_tile_product *product, const float *v, const float *u, float *m);
+    void (*winograd_weights_product)(const struct orw_tile_product *product, const float *v, const float *m, float *u,
+                                     bool add);
     /* y[column * y_step + row] = x[row * step + column]; rows of y are whole vectors, zeros past the last row of x. */
     void (*transpose)(const float *x, size_t step, int rows, int columns, float *y, size_t y_step);
 

@@ -66,16 +66,14 @@ typedef void tile_function(const struct orw_convolution *p, const float *input, 
                                                    const struct place *to) {                                           \
         if (p->stride == 1)                                                                                            \
             convolve_tile(rows, pixels, vectors, 1, p, input, weights, depth, from, to);                               \
-        else if (p->stride == 2)                                                                                       \
-            convolve_tile(rows, pixels, vectors, 2, p, input, weights, depth, from, to);                               \
         else                                                                                                           \
-            convolve_tile(rows, pixels, vectors, ORW_NUMBERS, p, input, weights, depth, from, to);                     \
+            convolve_tile(rows, pixels, vectors, 2, p, input, weights, depth, from, to);                               \
     }
 /* Three vectors, for Winograd's products. */
 #define BROAD(pixels)                                                                                                  \
     static void broad_##pixels(const struct orw_convolution *p, const float *input, const float *weights, int depth,   \
                                const struct place *from, const struct place *to) {                                     \
-        convolve_tile(1, pixels, 3, ORW_NUMBERS, p, input, weights, depth, from, to);                                  \
+        convolve_tile(1, pixels, 3, 1, p, input, weights, depth, from, to);                                            \
     }
 /* clang-format off */
 TILE(1, 1, 1) TILE(1, 2, 1) TILE(1, 3, 1) TILE(1, 4, 1) TILE(1, 5, 1) TILE(1, 6, 1)
@@ -129,10 +127,9 @@ static struct place place_at(const struct place *p, int y, int x) {
  * 11 + 10. */
 static void convolve_band(const struct orw_convolution *p, int vectors, int rows, int columns, const float *input,
                           const float *weights, int depth, const struct place *from, const struct place *to) {
-    const int most = vectors == 3 ? 9 : LONGEST;
-    const int pieces = (columns + most - 1) / most, longest = (columns + pieces - 1) / pieces;
+    const int pieces = (columns + LONGEST - 1) / LONGEST, longest = (columns + pieces - 1) / pieces;
     for (int y = 0, together; y < rows; y += together) {
-        together = y + 1 < rows && vectors < 3 && 2 * longest * vectors <= REGISTERS ? 2 : 1;
+        together = y + 1 < rows && 2 * longest * vectors <= REGISTERS ? 2 : 1;
         for (int piece = 0, x = 0, length; piece < pieces; piece++, x += length) {
             length = (columns - x) / (pieces - piece);
             const struct place start = place_at(from, y, x), end = place_at(to, y, x);
@@ -148,7 +145,7 @@ enum { BAND = 112 }; /* pixels */
 /* All blocks of channels for one tile and band; between blocks the sums wait in a dense array. */
 static void convolve_blocks(const struct orw_convolution *p, int vectors, int rows, int columns, const float *input,
                             const float *weights, const struct place *from, const struct place *to) {
-    float waiting[BAND * WIDEST * WIDTH] __attribute__((aligned(64)));
+    float waiting[BAND * 2 * WIDTH] __attribute__((aligned(64)));
     const size_t tile = (size_t)(vectors * WIDTH);
     const struct place middle = {waiting, tile * (size_t)columns, tile, WIDTH};
     for (int c = 0; c < p->channels; c += ORW_BLOCK) {
@@ -173,10 +170,9 @@ static size_t output_at(const struct orw_convolution *p, int n) {
 
 static void convolve(const struct orw_convolution *p) {
     const float *weights = p->weights;
-    const int columns = smaller(p->columns, BAND), rows = BAND / columns,
-              widest = p->stride == ORW_NUMBERS ? WIDEST : 2;
+    const int columns = smaller(p->columns, BAND), rows = BAND / columns;
     for (int n = 0, vectors; n < p->outputs; n += vectors * WIDTH) {
-        vectors = tile_vectors(p->outputs, n, widest);
+        vectors = tile_vectors(p->outputs, n, 2);
         const struct place output = {p->output + output_at(p, n), p->output_row, p->output_pixel,
                                      output_at(p, n + WIDTH) - output_at(p, n)};
         for (int y = 0; y < p->rows; y += rows)
@@ -192,7 +188,7 @@ static void convolve(const struct orw_convolution *p) {
 }
 
 /* The weight gradient's microkernel: CHANNELS x VECTORS sums of one tap in registers, over some rows of pixels. */
-INLINE void weights_tile(const int CHANNELS, const int VECTORS, const int STRIDE, const int GRADIENT_STRIDE,
+INLINE void weights_tile(const int CHANNELS, const int VECTORS, const int STRIDE,
                          const struct orw_convolution_weights *p, int rows, const float *input, const float *gradient,
                          size_t vector_step, float *packed, int step) {
     vector sum[REGISTERS];
@@ -209,7 +205,7 @@ INLINE void weights_tile(const int CHANNELS, const int VECTORS, const int STRIDE
                 UNROLL(3) for (int v = 0; v < VECTORS; v++) sum[c * VECTORS + v] += d[v] * a;
             }
             x += STRIDE * ORW_BLOCK;
-            g += GRADIENT_STRIDE * ORW_BLOCK;
+            g += ORW_BLOCK;
         }
     }
     UNROLL(16)
@@ -223,18 +219,15 @@ typedef void weights_function(const struct orw_convolution_weights *p, int rows,
     static void weights_##channels##_##vectors(const struct orw_convolution_weights *p, int rows, const float *input,  \
                                                const float *gradient, size_t vector_step, float *packed) {             \
         if (p->stride == 1)                                                                                            \
-            weights_tile(channels, vectors, 1, 1, p, rows, input, gradient, vector_step, packed, vectors *WIDTH);      \
-        else if (p->stride == 2)                                                                                       \
-            weights_tile(channels, vectors, 2, 1, p, rows, input, gradient, vector_step, packed, vectors *WIDTH);      \
+            weights_tile(channels, vectors, 1, p, rows, input, gradient, vector_step, packed, vectors *WIDTH);         \
         else                                                                                                           \
-            weights_tile(channels, vectors, ORW_NUMBERS, ORW_NUMBERS, p, rows, input, gradient, vector_step, packed,   \
-                         vectors *WIDTH);                                                                              \
+            weights_tile(channels, vectors, 2, p, rows, input, gradient, vector_step, packed, vectors *WIDTH);         \
     }
 /* Three vectors, for Winograd's products. */
 #define BROAD_WEIGHTS(channels)                                                                                        \
     static void broad_weights_##channels(const struct orw_convolution_weights *p, int rows, const float *input,        \
                                          const float *gradient, size_t vector_step, float *packed) {                   \
-        weights_tile(channels, 3, ORW_NUMBERS, ORW_NUMBERS, p, rows, input, gradient, vector_step, packed, 3 * WIDTH); \
+        weights_tile(channels, 3, 1, p, rows, input, gradient, vector_step, packed, 3 * WIDTH);                        \
     }
 /* clang-format off */
 WEIGHTS(1, 1) WEIGHTS(2, 1) WEIGHTS(3, 1) WEIGHTS(4, 1) WEIGHTS(5, 1) WEIGHTS(6, 1)
@@ -286,9 +279,9 @@ static const float *blocked_output(const struct orw_convolution_weights *p, int 
     return p->gradient + (size_t)(n / ORW_BLOCK) * p->gradient_plane + n % ORW_BLOCK;
 }
 
-static void convolve_weights(const struct orw_convolution_weights *p) {
+/* widest: vectors of outputs in a tile of the packed weights. */
+static void convolve_weights_by(const struct orw_convolution_weights *p, int widest) {
     float *packed = p->packed;
-    const int widest = p->stride == ORW_NUMBERS ? WIDEST : 2;
     for (int n = 0, vectors; n < p->outputs; n += vectors * WIDTH) {
         vectors = tile_vectors(p->outputs, n, widest);
         const float *gradient = blocked_output(p, n);
@@ -300,6 +293,10 @@ static void convolve_weights(const struct orw_convolution_weights *p) {
             packed += (size_t)p->taps * (size_t)depth * (size_t)(vectors * WIDTH);
         }
     }
+}
+
+static void convolve_weights(const struct orw_convolution_weights *p) {
+    convolve_weights_by(p, 2);
 }
 
 /* ---- blocked images and packed weights ---- */

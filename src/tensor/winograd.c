@@ -3,13 +3,14 @@
  *
  * 4x4 outputs need the 6x6 inputs d around them. With small fixed matrices A, B, G: y = A^T [ (G g G^T) . (B^T d B) ]
  * A, the dot an elementwise product that is summed over channels: 36 products for 16 outputs, where the plain sum has
- * 144. All tiles together that is 36 matrix products [tiles, C] [C, N], done by the kernels of the direct convolution.
+ * 144. All tiles together that is 36 matrix products [tiles, C] [C, N], done by the microkernels of the direct
+ * convolution.
  *
  * The input gradient is a convolution of dy with the transposed, mirrored weights. The gradient of a transformed weight
  * is the sum over tiles of B^T d B times A dy A^T.
  *
- * Tiles are taken TILES at a time, from one image or several: two rows of 28, which the microkernel cuts evenly,
- * and few enough that with 16 channels their 36 numbers per channel stay in the second-level cache (130 KB). */
+ * Tiles are taken TILES at a time, from one image or several: few enough that with 16 channels
+ * their 36 numbers per channel stay in the second-level cache (130 KB). */
 #include "extents.h"
 
 #include <string.h>
@@ -52,10 +53,11 @@ static size_t transformed_count(int tiles, int channels) {
     return (size_t)NUMBERS * (size_t)tiles * (size_t)orw_round_up(channels, ORW_BLOCK);
 }
 
-/* Transformed tiles as the direct kernels see them: blocks of channels are what taps are there. */
-static void terms_of(int channels, int tiles, int *terms, size_t offset[ORW_TERMS]) {
-    *terms = orw_blocks(channels);
-    for (int i = 0; i < *terms; i++) offset[i] = (size_t)i * (size_t)tiles * NUMBERS * ORW_BLOCK;
+/* Its `dense` is NULL where there is no memory. */
+static struct orw_tile_product product_of(orw_tape *tape, int tiles, int channels, int outputs) {
+    const size_t blocks = (size_t)(orw_blocks(channels) + orw_blocks(outputs));
+    return (struct orw_tile_product){tiles, channels, outputs,
+                                     orw_tape_floats(tape, blocks * (size_t)tiles * ORW_BLOCK)};
 }
 
 /* ---- one convolution, forward or for the input gradient ---- */
@@ -63,7 +65,7 @@ static void terms_of(int channels, int tiles, int *terms, size_t offset[ORW_TERM
 struct pass {
     const struct orw_kernels *kernels;
     struct orw_tiles in, out;
-    struct orw_convolution product;
+    struct orw_tile_product product;
     struct orw_weight_order order;
     const float *w; /* in this order */
     float *transformed, *weights, *products, *initial;
@@ -102,19 +104,14 @@ static bool pass_prepare(orw_tape *tape, const struct extents *e, const struct o
     p->by_row = tiles >= p->in.total;
     p->weights = orw_tape_floats(tape, (size_t)(p->by_row ? SIDE_IN : NUMBERS) * p->weights_position);
     p->initial = orw_tape_floats(tape, (size_t)outputs);
-    if (!p->transformed || !p->products || !p->weights || !p->initial || !weights_prepare(tape, order, w, p))
-        return false;
+    p->product = product_of(tape, tiles, order->summed, outputs);
+    if (!p->transformed || !p->products || !p->weights || !p->initial || !p->product.dense) return false;
+    if (!weights_prepare(tape, order, w, p)) return false;
     memset(p->initial, 0, (size_t)outputs * sizeof(float));
     if (b) memcpy(p->initial, b, (size_t)order->outputs * sizeof(float));
     for (int row = 0; row < SIDE_IN && !p->by_row; row++)
         kernels->winograd_weights(&p->order, p->w, row, p->weights + (size_t)(row * SIDE_IN) * p->weights_position,
                                   p->weights_position);
-    p->product = (struct orw_convolution){.stride = NUMBERS,
-                                          .channels = ORW_BLOCK,
-                                          .clear = true,
-                                          .output_pixel = (size_t)outputs,
-                                          .rows = 2,
-                                          .outputs = outputs};
     return true;
 }
 
@@ -124,20 +121,15 @@ static void pass_run(struct pass *p, const float *x, float *y, bool add) {
     for (int first = 0; first < p->in.total; first += most) {
         const int left = p->in.total - first, count = left < most ? orw_round_up(left, 2) : most;
         p->in.first = p->out.first = first;
-        p->in.count = p->out.count = count;
+        p->in.count = p->out.count = p->product.tiles = count;
         p->out.position = position_of(count, p->product.outputs);
         kernels->winograd_input(&p->in, x, p->transformed);
-        terms_of(p->in.channels, count, &p->product.taps, p->product.offset);
-        p->product.columns = count / 2;
-        p->product.input_row = (size_t)(count / 2) * NUMBERS * ORW_BLOCK;
-        p->product.output_row = (size_t)(count / 2) * p->product.output_pixel;
         for (size_t i = 0; i < NUMBERS; i++) {
             if (p->by_row && i % SIDE_IN == 0)
                 kernels->winograd_weights(&p->order, p->w, (int)i / SIDE_IN, p->weights, p->weights_position);
-            p->product.input = p->transformed + i * ORW_BLOCK;
-            p->product.weights = p->weights + (p->by_row ? i % SIDE_IN : i) * p->weights_position;
-            p->product.output = p->products + i * p->out.position;
-            kernels->convolve(&p->product);
+            kernels->winograd_product(&p->product, p->transformed + i * ORW_BLOCK,
+                                      p->weights + (p->by_row ? i % SIDE_IN : i) * p->weights_position,
+                                      p->products + i * p->out.position);
         }
         kernels->winograd_output(&p->out, p->products, p->initial, y, add);
     }
@@ -167,25 +159,18 @@ static bool weights_gradient(orw_tape *tape, const struct extents *e, const floa
     float *v = orw_tape_floats(tape, transformed_count(most, e->channels));
     float *m = orw_tape_floats(tape, transformed_count(most, e->outputs));
     float *u = orw_tape_floats(tape, NUMBERS * position);
-    if (!v || !m || !u) return false;
-    struct orw_convolution_weights plan = {.stride = NUMBERS, .channels = ORW_BLOCK, .rows = 1, .outputs = padded};
+    struct orw_tile_product product = product_of(tape, most, e->channels, padded);
+    if (!v || !m || !u || !product.dense) return false;
     in.doubled = e->doubled;
     for (int first = 0; first < in.total; first += most) {
         const int left = in.total - first, count = left < most ? orw_round_up(left, 2) : most;
         in.first = out.first = first;
-        in.count = out.count = count;
+        in.count = out.count = product.tiles = count;
         kernels->winograd_input(&in, x, v);
         kernels->winograd_gradient(&out, dy, m);
-        terms_of(e->channels, count, &plan.taps, plan.offset);
-        plan.columns = count;
-        plan.gradient_plane = (size_t)count * NUMBERS * ORW_BLOCK;
-        plan.clear = first == 0;
-        for (size_t i = 0; i < NUMBERS; i++) {
-            plan.input = v + i * ORW_BLOCK;
-            plan.gradient = m + i * ORW_BLOCK;
-            plan.packed = u + i * position;
-            kernels->convolve_weights(&plan);
-        }
+        for (size_t i = 0; i < NUMBERS; i++)
+            kernels->winograd_weights_product(&product, v + i * ORW_BLOCK, m + i * ORW_BLOCK, u + i * position,
+                                              first > 0);
     }
     kernels->winograd_add_weights(&order, u, position, dw);
     return true;
