@@ -40,6 +40,10 @@ orw_status orw_muon_room(const orw_network *network, float **room);
  * matrices with a side below 16 (those that read and write pixels) are left to AdamW. */
 orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
                          float *room);
+/* The same step to the last bit, from the same arguments on every rank, of which each orthogonalises a share of the
+ * matrices. Collective. */
+orw_status orw_muon_step_together(const orw_comm *comm, orw_optimiser *optimiser, const orw_network *network,
+                                  float *values, float *gradient, float *room);
 /* Moments and step become part of the checkpoint; borrowed. */
 orw_status orw_optimiser_save_in(orw_optimiser *optimiser, orw_checkpoint *checkpoint);
 /* average += (1 - decay) (values - average): a number that does not change is its own average, to the last bit */

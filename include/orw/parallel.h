@@ -49,6 +49,7 @@ orw_status orw_comm_agree(const orw_comm *comm, orw_status mine);
 /* Has a signal asked any of the ranks to stop (orw_signals_catch)? All ranks learn the same. Collective. */
 orw_status orw_comm_asked(const orw_comm *comm, bool *stop);
 orw_status orw_comm_broadcast(const orw_comm *comm, void *bytes, size_t count); /* from rank 0; any size. Collective. */
+orw_status orw_comm_broadcast_from(const orw_comm *comm, int rank, void *bytes, size_t count); /* Collective. */
 /* Makes every rank's dictionary the same as that of rank 0, order included. The outcome is agreed. Collective. */
 orw_status orw_dictionary_broadcast(const orw_comm *comm, orw_dictionary *dictionary);
 

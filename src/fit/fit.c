@@ -113,7 +113,8 @@ static orw_status update(fit_state *state) {
     size_t P = orw_network_size(fit->network);
     *fit->update = state->optimiser->step;
     ORW_CALL(orw_engine_gradient(state->engine, fit->loss, fit->context, state->gradient));
-    ORW_CALL(state->muon ? orw_muon_step(state->optimiser, fit->network, state->values, state->gradient, state->muon)
+    ORW_CALL(state->muon ? orw_muon_step_together(fit->place->comm, state->optimiser, fit->network, state->values,
+                                                  state->gradient, state->muon)
                          : orw_optimiser_step(state->optimiser, state->values, state->gradient));
     /* The average forgets the start faster: decay (1+n)/(10+n) until it reaches its final value. */
     double n = (double)state->optimiser->step, decay = (1 + n) / (10 + n);

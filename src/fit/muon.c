@@ -1,4 +1,4 @@
-/* muon.c - Muon's step. Every rank makes the same one from the same reduced gradient. */
+/* muon.c - Muon's step from the reduced gradient, by one rank or shared among all. */
 #include "muon.h"
 #include "optimiser.h"
 
@@ -65,32 +65,84 @@ orw_status orw_muon_room(const orw_network *network, float **room) {
     return *room ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for Muon's %zu numbers", most);
 }
 
-/* Nesterov's momentum. The step's root mean square is about 0.2 of the rate, like AdamW's, so that one rate serves both
- * (Liu et al. 2025, arXiv 2502.16982). */
-static void move_matrix(const orw_optimiser *optimiser, int rows, int columns, float *moment, float *values,
-                        float *gradient, float *direction) {
-    const size_t count = (size_t)rows * (size_t)columns, n = (size_t)(rows < columns ? rows : columns);
+/* Nesterov's momentum, in place of the gradient. Every rank keeps all of it, since checkpoints are rank 0's. */
+static void add_momentum(size_t count, float *moment, float *gradient) {
     for (size_t i = 0; i < count; i++) {
         moment[i] = momentum * moment[i] + gradient[i];
         gradient[i] += momentum * moment[i];
     }
+}
+
+/* The step's root mean square is about 0.2 of the rate, like AdamW's, so that one rate serves both (Liu et al. 2025,
+ * arXiv 2502.16982). */
+static void move_matrix(const orw_optimiser *optimiser, int rows, int columns, float *values, const float *gradient,
+                        float *direction) {
+    const size_t count = (size_t)rows * (size_t)columns, n = (size_t)(rows < columns ? rows : columns);
     orw_orthogonalise(rows, columns, gradient, direction, direction + count);
     const float rate = (float)(optimiser->rate_now * 0.2 * sqrt((double)(count / n)));
     const float keep = (float)(1 - optimiser->rate_now * optimiser->weight_decay);
     for (size_t i = 0; i < count; i++) values[i] = keep * values[i] - rate * direction[i];
 }
 
-orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
-                         float *room) {
+/* Multiply-adds of orw_orthogonalise for parameter i; 0 if it is left to AdamW. */
+static double work_of(const orw_network *network, int i) {
+    int rows, columns;
+    if (!is_matrix(orw_network_parameter(network, i), &rows, &columns)) return 0;
+    const double n = rows < columns ? rows : columns;
+    return n * (2.0 * rows * columns + (4 * ITERATIONS - 3) * n * n);
+}
+
+/* The matrices in their order, cut into one run of about equal work per rank. */
+typedef struct matrix_shares {
+    double done, per_rank;
+} matrix_shares;
+
+static matrix_shares shares_of(const orw_network *network, int ranks) {
+    double all = 0;
+    for (int i = 0; i < orw_network_parameter_count(network); i++) all += work_of(network, i);
+    return (matrix_shares){0, all / ranks};
+}
+
+static int next_owner(matrix_shares *shares, double work) {
+    shares->done += work;
+    return (int)((shares->done - work / 2) / shares->per_rank);
+}
+
+/* Moves what is left to AdamW, and this rank's matrices. */
+static orw_status step_share(int rank, int ranks, orw_optimiser *optimiser, const orw_network *network, float *values,
+                             float *gradient, float *room) {
+    matrix_shares shares = shares_of(network, ranks);
     ORW_CALL(orw_optimiser_advance(optimiser, gradient));
     for (int i = 0; i < orw_network_parameter_count(network); i++) {
         const orw_parameter *parameter = orw_network_parameter(network, i);
         const size_t at = parameter->offset;
         int rows, columns;
-        if (is_matrix(parameter, &rows, &columns))
-            move_matrix(optimiser, rows, columns, optimiser->moment1 + at, values + at, gradient + at, room);
-        else if (!parameter->frozen)
+        if (is_matrix(parameter, &rows, &columns)) {
+            add_momentum(parameter->count, optimiser->moment1 + at, gradient + at);
+            if (next_owner(&shares, work_of(network, i)) == rank)
+                move_matrix(optimiser, rows, columns, values + at, gradient + at, room);
+        } else if (!parameter->frozen) {
             orw_optimiser_move(optimiser, at, parameter->count, values, gradient);
+        }
+    }
+    return ORW_OK;
+}
+
+orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
+                         float *room) {
+    return step_share(0, 1, optimiser, network, values, gradient, room);
+}
+
+orw_status orw_muon_step_together(const orw_comm *comm, orw_optimiser *optimiser, const orw_network *network,
+                                  float *values, float *gradient, float *room) {
+    matrix_shares shares = shares_of(network, orw_comm_size(comm));
+    ORW_CALL(step_share(orw_comm_rank(comm), orw_comm_size(comm), optimiser, network, values, gradient, room));
+    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+        const orw_parameter *parameter = orw_network_parameter(network, i);
+        const double work = work_of(network, i);
+        if (work > 0)
+            ORW_CALL(orw_comm_broadcast_from(comm, next_owner(&shares, work), values + parameter->offset,
+                                             parameter->count * sizeof *values));
     }
     return ORW_OK;
 }

@@ -139,7 +139,8 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
 
 static orw_status step(orw_finetune_state *state) {
     if (!state->muon) return orw_optimiser_step(state->optimiser, state->field.values, state->gradient);
-    return orw_muon_step(state->optimiser, state->setup->network, state->field.values, state->gradient, state->muon);
+    return orw_muon_step_together(state->comm, state->optimiser, state->setup->network, state->field.values,
+                                  state->gradient, state->muon);
 }
 
 /* `status`; where a number has overflowed beside huge weights, its text says so. */

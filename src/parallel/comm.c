@@ -218,11 +218,15 @@ orw_status orw_comm_asked(const orw_comm *comm, bool *stop) {
 }
 
 orw_status orw_comm_broadcast(const orw_comm *comm, void *bytes, size_t count) {
+    return orw_comm_broadcast_from(comm, 0, bytes, count);
+}
+
+orw_status orw_comm_broadcast_from(const orw_comm *comm, int rank, void *bytes, size_t count) {
     if (comm->size == 1) return ORW_OK;
     char *at = bytes;
     for (size_t done = 0; done < count;) {
         size_t part = count - done < CHUNK ? count - done : CHUNK;
-        ORW_MPI(MPI_Bcast(at + done, (int)part, MPI_BYTE, 0, comm->mpi));
+        ORW_MPI(MPI_Bcast(at + done, (int)part, MPI_BYTE, rank, comm->mpi));
         done += part;
     }
     return ORW_OK;
