@@ -36,7 +36,7 @@ typedef struct orw_reward_host {
     const int
         *example; /* a condition like those of the samples to come, for a first try; needed where there are captions */
     void *context;
-    const char *reads; /* a reward whose keys the host itself reads, whether it is asked for or not; NULL: none */
+    const char *reads; /* rewards whose keys the host itself reads, asked for or not: "jpeg_size clip"; NULL: none */
 } orw_reward_host;
 
 enum { ORW_REWARD_NAME = 32, ORW_REWARD_IDENTITY = 40, ORW_REWARD_ARGUMENT = 1024 }; /* characters, with their end */

@@ -112,11 +112,13 @@ orw_status orw_cost_add_updates(const orw_config *config, const char *section, c
                                 double updates, orw_unit_cost gradient, int vectors, double other_bytes) {
     const char *key = ORW_FORMAT("%s.optimiser", section);
     const double sums = floor(log2(orw_config_int(config, "parallel.shards"))) + 1; /* on one rank, which has most */
-    orw_unit_cost step;
+    orw_unit_cost adamw, step;
+    ORW_CALL(time_step(network, false, &adamw));
     ORW_CALL(
         time_step(network, orw_config_has(config, key) && strcmp(orw_config_raw(config, key), "muon") == 0, &step));
-    orw_costing->divided += updates * gradient.seconds;
-    orw_costing->repeated += updates * step.seconds;
+    /* What Muon takes beyond AdamW is its orthogonalisation, which the ranks divide. */
+    orw_costing->divided += updates * (gradient.seconds + fmax(0, step.seconds - adamw.seconds));
+    orw_costing->repeated += updates * adamw.seconds;
     orw_costing->update = fmax(orw_costing->update, gradient.seconds);
     orw_costing->piece = fmax(orw_costing->piece, step.seconds);
     orw_cost_hold((vectors + 3 + sums) * (double)(orw_network_size(network) * sizeof(float)) + gradient.bytes +

@@ -130,7 +130,8 @@ static orw_status run(orw_program *program) {
     /* Metrics read reward.quality and reward.text, base.prompts reads clip.model. */
     const bool reads_clip =
         (orw_metrics_has(config, "named") && driver->load != load_with_text) || orw_prompted_is_asked(config);
-    experiment.host.reads = orw_metrics_has(config, "file_sizes") ? "jpeg_size" : reads_clip ? "clip" : NULL;
+    experiment.host.reads =
+        ORW_FORMAT("%s %s", orw_metrics_has(config, "file_sizes") ? "jpeg_size" : "", reads_clip ? "clip" : "");
     const orw_status status = orw_experiment_run(&experiment);
     orw_classes_clear(&own.classes);
     return status;

@@ -7,6 +7,7 @@
 #include "clip.h"
 #include "even_digit.h"
 #include "expression.h"
+#include "orw/local.h"
 #include "worker.h"
 
 const orw_option orw_rewards_options[] = {
@@ -99,6 +100,10 @@ static bool is_asked_for(const char *name, const orw_reward_term *terms, int cou
     return false;
 }
 
+static bool is_read_by(const orw_reward_host *host, const char *name) {
+    return host->reads && strstr(ORW_FORMAT(" %s ", host->reads), ORW_FORMAT(" %s ", name));
+}
+
 /* A key of a reward that nobody asks for, and that is not just a profile's: it was set for nothing. */
 static orw_status refuse_unused(const orw_reward_host *host, const orw_reward_term *terms, int count) {
     if (host->config && orw_config_is_set(host->config, "reward.files") &&
@@ -109,7 +114,7 @@ static orw_status refuse_unused(const orw_reward_host *host, const orw_reward_te
                          orw_config_raw(host->config, "reward.files"));
     for (int i = 0; orw_reward_kind(i); i++) {
         const char *name = orw_reward_kind(i)->name;
-        const bool used = is_asked_for(name, terms, count) || (host->reads && strcmp(host->reads, name) == 0) ||
+        const bool used = is_asked_for(name, terms, count) || is_read_by(host, name) ||
                           (own_keys[i] == orw_command_options && is_asked_for("python", terms, count));
         for (const orw_option *option = own_keys[i]; option->key && !used; option++)
             if (host->config && orw_config_option(host->config, option->key) == option &&

@@ -40,6 +40,12 @@ is "$(results ranks)" "$wanted" "to the same bits"
 
 go later --set "$cache" --set reward=jpeg_size --set weight.tau=9 --set finetune.rate=1e-3
 is "$status $hits" "0 4" "reward, tau and learning rate do not decide the samples"
+if has_python numpy; then
+    go python --set "$cache" --set "reward=python:$ORW_ROOT/examples/symmetry.py" --set "python.interpreter=$(command -v python3)"
+    is "$status $hits" "0 4" "nor does Python's interpreter"
+else
+    skip "python3 has no NumPy"
+fi
 go judged --set "$cache" --set evaluate.metrics=dino --set "dino.model=$ORW_ROOT/tests/encoder/towers/dinov2" --set dino.images=0
 is "$status $hits" "0 4" "nor does the judge"
 for score in probability logit; do

@@ -59,6 +59,9 @@ is "$status" 0 "in a sum, repeatable, a function of each image alone: $err"
 steer() { "$BUILD/bin/steering" "$ORW_ROOT/experiments/steering/smoke.conf" --set data.set=sprites --set clip.model=clip --out steered "$@"; }
 fails "clip.model: found clip, but no reward is clip" "a key that nothing reads" steer --set "reward.text=an image of a cat"
 fails "only a SigLIP gives" "a model that does not fit is refused before any training" steer --set reward=clip --set clip.score=probability
+run "$BUILD/bin/finetune" "$ORW_ROOT/experiments/finetune/smoke.conf" --set experiment.judge=classifier_b --set evaluate.metrics=named,file_sizes \
+    --set "reward.text=a cat" --set reward.quality=50 --set pretrain.updates=1 --set classifier_b.updates=1 --stage rewards --out metrics
+is "$status" 0 "metrics read the keys of two rewards that are not asked for: $err"
 
 # ---- bad input
 fails "have no captions, expected a reward.text" "no text" score

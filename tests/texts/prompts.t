@@ -45,6 +45,7 @@ tune --set 'base.prompts=a white dog | a frog' --set base.pace=3 --stage rewards
 exists keys/finetune/runs/base.replaced-1 "others are another"
 tune --set 'base.prompts=a dog | a cat' --set reward=brightness --set "clip.model=$encoder" --out bright
 is $? 0 "clip.model reads the prompts under another reward, too"
+fails "base.pace: found 3 without base.prompts" "a pace of nothing" tune --set base.init=./two.h5 --set base.pace=3 --out no
 tune --set base.init=./two.h5 --set 'base.prompts=a dog | a cat' --set base.pace=300 --stage rewards --out again 2> said
 like "$(cat said)" "warning: base.pace has no effect" "a model that has its input keeps its pace"
 fails "base.prompts: prompt 2 is empty" "an empty prompt" tune --set 'base.prompts=a dog | | a cat' --out no
@@ -95,4 +96,6 @@ END
 chmod +x bare/bin/orw
 run env BUILD="$PWD/bare" "$ORW_ROOT/reproduce.sh" run --profile paper --out "$PWD/early"
 like "$out" "^steering needs downloads .* of dinov2-small siglip-base$" "downloads are named before any experiment runs"
+opened() { tune --set reward=brightness --print-config "$@" | bash -c '. "$ORW_ROOT/scripts/downloads.sh" && inputs_in' | grep -c -F "$encoder"; }
+is "$(opened) $(opened --set 'base.prompts=a dog | a cat')" "0 1" "base.prompts makes clip.model one of them, whatever the reward"
 done_testing
