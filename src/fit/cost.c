@@ -7,6 +7,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "muon.h"
 #include "orw/local.h"
 #include "orw/private/pool.h"
 
@@ -116,9 +117,10 @@ orw_status orw_cost_add_updates(const orw_config *config, const char *section, c
     ORW_CALL(time_step(network, false, &adamw));
     ORW_CALL(
         time_step(network, orw_config_has(config, key) && strcmp(orw_config_raw(config, key), "muon") == 0, &step));
-    /* What Muon takes beyond AdamW is its orthogonalisation, which the ranks divide. */
-    orw_costing->divided += updates * (gradient.seconds + fmax(0, step.seconds - adamw.seconds));
-    orw_costing->repeated += updates * adamw.seconds;
+    /* What Muon takes beyond AdamW is its orthogonalisation, which the ranks divide by matrices. */
+    const double shared = fmax(0, step.seconds - adamw.seconds) * (1 - orw_muon_largest_share(network));
+    orw_costing->divided += updates * (gradient.seconds + shared);
+    orw_costing->repeated += updates * (step.seconds - shared);
     orw_costing->update = fmax(orw_costing->update, gradient.seconds);
     orw_costing->piece = fmax(orw_costing->piece, step.seconds);
     orw_cost_hold((vectors + 3 + sums) * (double)(orw_network_size(network) * sizeof(float)) + gradient.bytes +

@@ -92,6 +92,15 @@ static double work_of(const orw_network *network, int i) {
     return n * (2.0 * rows * columns + (4 * ITERATIONS - 3) * n * n);
 }
 
+double orw_muon_largest_share(const orw_network *network) {
+    double all = 0, most = 0;
+    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+        all += work_of(network, i);
+        most = fmax(most, work_of(network, i));
+    }
+    return all > 0 ? most / all : 1;
+}
+
 /* The matrices in their order, cut into one run of about equal work per rank. */
 typedef struct matrix_shares {
     double done, per_rank;

@@ -8,5 +8,7 @@
 /* out[rows, columns] has the singular vectors of x, and singular values of 0.68 to 1.21 in place of all that are above
  * a 400th of their 4-norm. Zero stays zero. room: 4 n^2 floats, n the smaller side. */
 void orw_orthogonalise(int rows, int columns, const float *x, float *out, float *room);
+/* The largest matrix's share of all orthogonalisation, which no number of ranks divides. */
+double orw_muon_largest_share(const orw_network *network);
 
 #endif

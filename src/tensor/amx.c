@@ -325,13 +325,13 @@ WITH_TILES static void convolve_weights_tiles(const struct orw_convolution_weigh
     struct band_tiles tiles;
     struct band band;
     const int columns = smaller(p->columns, BAND), rows = band_rows(p->rows, columns);
-    const size_t pixel = (size_t)p->stride * LINE, opposite = p->stride == ORW_NUMBERS ? pixel : LINE;
+    const size_t pixel = (size_t)p->stride * LINE;
     CONFIGURE();
     for (int y = 0; y < p->rows; y += rows)
         for (int x = 0; x < p->columns; x += columns) {
-            const float *gradient = p->gradient + (size_t)y * p->gradient_row + (size_t)x * opposite;
+            const float *gradient = p->gradient + (size_t)y * p->gradient_row + (size_t)x * LINE;
             fill_band(&band, smaller(rows, p->rows - y), smaller(columns, p->columns - x),
-                      (struct steps){p->input_row, pixel}, (struct steps){p->gradient_row, opposite});
+                      (struct steps){p->input_row, pixel}, (struct steps){p->gradient_row, LINE});
             for (int n = 0; n < p->outputs; n += MOST_OUTPUTS)
                 add_band(p, smaller(MOST_OUTPUTS, p->outputs - n), &band,
                          p->input + (size_t)y * p->input_row + (size_t)x * pixel,

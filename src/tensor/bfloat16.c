@@ -194,14 +194,14 @@ static void convolve_weights(const struct orw_convolution_weights *p) {
     struct neighbours neighbours;
     struct band band;
     const int columns = smaller(p->columns, PIXELS), rows = PIXELS / columns;
-    const size_t pixel = (size_t)p->stride * LINE, opposite = p->stride == ORW_NUMBERS ? pixel : LINE;
+    const size_t pixel = (size_t)p->stride * LINE;
     for (int y = 0; y < p->rows; y += rows)
         for (int x = 0; x < p->columns; x += columns) {
             const float *in = p->input + (size_t)y * p->input_row + (size_t)x * pixel,
-                        *gradient = p->gradient + (size_t)y * p->gradient_row + (size_t)x * opposite;
+                        *gradient = p->gradient + (size_t)y * p->gradient_row + (size_t)x * LINE;
             float *packed = p->packed;
             fill_band(&band, smaller(rows, p->rows - y), smaller(columns, p->columns - x),
-                      (struct steps){p->input_row, pixel}, (struct steps){p->gradient_row, opposite});
+                      (struct steps){p->input_row, pixel}, (struct steps){p->gradient_row, LINE});
             for (int n = 0, tile; n < p->outputs; n += tile) {
                 tile = p->outputs - n >= 2 * LINE ? 2 * LINE : LINE;
                 weights_band(p, tile, &band, in, gradient + (size_t)(n / LINE) * p->gradient_plane, packed,

@@ -19,12 +19,6 @@ static inline int orw_round_up(int count, int unit) {
     return (count + unit - 1) / unit * unit;
 }
 
-/* `rows` rows of `columns` numbers in blocks of 16 columns, as the kernels see them: every block is a tap. */
-static inline void orw_row_terms(int columns, int rows, int *terms, size_t offset[ORW_TERMS]) {
-    *terms = orw_blocks(columns);
-    for (int i = 0; i < *terms; i++) offset[i] = (size_t)(i * rows) * ORW_BLOCK;
-}
-
 /* Whether Winograd's algorithm is the faster one. Only the network's shapes decide, not the number of images, so that
  * an image's result does not depend on its company. */
 bool orw_winograd_suits(const struct extents *e);

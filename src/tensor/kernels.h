@@ -22,6 +22,12 @@ static inline size_t orw_blocked_plane(int height, int width) {
     return (size_t)(height + 2) * (size_t)(width + 2) * ORW_BLOCK;
 }
 
+/* `rows` rows of `columns` numbers in blocks of 16 columns, as the kernels see them: every block is a tap. */
+static inline void orw_row_terms(int columns, int rows, int *terms, size_t offset[ORW_TERMS]) {
+    *terms = orw_blocks(columns);
+    for (int i = 0; i < *terms; i++) offset[i] = (size_t)(i * rows) * ORW_BLOCK;
+}
+
 /* One image convolved: out(y, x, n) = initial(n) + sum over taps and channels of
  * in(y stride + tap row, x stride + tap column, c) weight(tap, c, n). */
 struct orw_convolution {

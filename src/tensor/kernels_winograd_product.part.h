@@ -9,15 +9,11 @@ static void gather_number(const float *number, int count, int channels, float *d
         UNROLL(4) for (int part = 0; part < ORW_BLOCK; part += WIDTH) store(dense + part, load(number + part));
 }
 
-static void block_offsets(int count, int channels, size_t offset[ORW_TERMS]) {
-    for (int i = 0; i < orw_blocks(channels); i++) offset[i] = (size_t)i * (size_t)count * ORW_BLOCK;
-}
-
 static void winograd_product(const struct orw_tile_product *p, const float *v, const float *u, float *m) {
-    struct orw_convolution plan = {.stride = 1, .taps = orw_blocks(p->channels)};
+    struct orw_convolution plan = {.stride = 1};
     const struct place zero = {0};
     gather_number(v, p->tiles, p->channels, p->dense);
-    block_offsets(p->tiles, p->channels, plan.offset);
+    orw_row_terms(p->channels, p->tiles, &plan.taps, plan.offset);
     for (int n = 0, vectors; n < p->outputs; n += vectors * WIDTH) {
         vectors = tile_vectors(p->outputs, n, WIDEST);
         const int most = vectors == 3 ? 9 : LONGEST, pieces = (p->tiles + most - 1) / most;
@@ -42,7 +38,6 @@ static void winograd_weights_product(const struct orw_tile_product *p, const flo
     struct orw_convolution_weights plan = {.input = p->dense,
                                            .stride = 1,
                                            .channels = ORW_BLOCK,
-                                           .taps = orw_blocks(p->channels),
                                            .gradient = gradient,
                                            .gradient_plane = plane,
                                            .rows = 1,
@@ -52,6 +47,6 @@ static void winograd_weights_product(const struct orw_tile_product *p, const flo
                                            .packed = u};
     gather_number(v, p->tiles, p->channels, p->dense);
     gather_number(m, p->tiles, p->outputs, gradient);
-    block_offsets(p->tiles, p->channels, plan.offset);
+    orw_row_terms(p->channels, p->tiles, &plan.taps, plan.offset);
     convolve_weights_by(&plan, WIDEST);
 }

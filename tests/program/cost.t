@@ -28,6 +28,9 @@ alpha = 1
 [run.steps]
 method = orw
 solver.steps = 80
+[run.muon]
+method = orw
+finetune.optimiser = muon
 [run.large]
 method = orw
 finetune.batch = 100000
@@ -41,10 +44,12 @@ between() { # between LOW EXPRESSION HIGH NAME
 
 run "$BUILD/bin/orw" run latent.conf --cost --out results
 is "$status $(printf '%s\n' "$out" | cut -f 1 | paste -sd ' ')" \
-    "0 # job short/alpha0-seed1 long/alpha0-seed1 held/alpha1-seed1 steps/alpha0-seed1 large/alpha0-seed1 models" "a row for each job" ||
+    "0 # job short/alpha0-seed1 long/alpha0-seed1 held/alpha1-seed1 steps/alpha0-seed1 muon/alpha0-seed1 large/alpha0-seed1 models" "a row for each job" ||
     tap_show errors "$err"
 between 2.99 "$(cell long 2) / $(cell short 2)" 3.01 "three times the rounds cost three times as much"
 between 1.001 "$(cell held 2) / $(cell short 2)" 1.07 "alpha adds one evaluation of the network to 16 and more"
+between 1.001 "$(cell muon 2) / $(cell short 2)" 1000 "ranks divide Muon's orthogonalisation"
+between 1.001 "$(cell muon 3) / $(cell short 3)" 1000 "but for its largest matrix"
 between 9.9 "$(cell steps 4) / $(cell short 4)" 10.1 "the longest piece goes by the solver's steps"
 between 304 "$(cell large 8)" 306 "100,000 latents and their images take 305 MiB of a node"
 

@@ -68,7 +68,7 @@ if command -v mpirun > /dev/null; then
     is "$(digest two)" "$(digest one || echo none)" "two ranks give the bits of one"
     # shellcheck disable=SC2086
     $ORW_MPIRUN -n 3 $tune --set reward.piece=16 --out three > three.log 2>&1
-    is "$(digest three)" "$(digest one || echo none)" "so do three, of which one has no shard, but a share of Muon's matrices"
+    is "$(digest three)" "$(digest one || echo none)" "so do three, of which one has no shard"
 else
     skip "mpirun is not installed"
 fi
