@@ -39,7 +39,7 @@ sub profile {
     print "\n## $profile\n\n";
     head('claim', 'the paper', 'here', 'verdict', 'reward hacking', 'drift from real images', 'model and budget');
     line(cell("$_->{claim} $_->{title}"), (map { cell($_) } @$_{qw(paper here)}), verdict($_) . ($_->{beside} eq '-' ? '' : cell("; $_->{beside}")),
-        map { cell($_) } @$_{qw(hacking drift budget)}) for @rows;
+        (map { cell($_) } @$_{qw(hacking drift)}), "`$_->{experiment}`: " . cell($_->{budget})) for @rows;
     my @missing = map { $_->{id} } not_run(@rows);
     print "\n", @missing ? 'Not run: ' . join(', ', @missing) . '. ' : '', "[claims.tsv]($profile/claims.tsv) has every check. ",
         "`$profile/EXPERIMENT.tar.gz` holds the evaluations, configuration and commit of every run, and `$profile/samples` one seed per setting. ",

@@ -79,6 +79,10 @@ take_tables() { # take_tables EXPERIMENT
     [ $gone -eq 0 ] || say "$1: published runs that these results lack are withdrawn: $gone (scripts/beside-published.sh keeps them)"
     rm -rf "$at"
     mkdir "$at"
+    # beside-published.sh brings back runs, but not the base model's tables.
+    if [ -d "$results/$1/published" ] && [ -f "$to/$profile/$1.tar.gz" ]; then
+        tar -tzf "$to/$profile/$1.tar.gz" | { grep -E "^$1/(runs/)?base(-[^/]*)?/.*\.tsv$" || true; } | xargs -r tar -C "$tables" -xzf "$to/$profile/$1.tar.gz"
+    fi
     measured_tables "$from" | (cd "$from" && xargs -r cp --parents -t "$at")
     [ -f "$at/rules.txt" ] || perl -Ianalysis/legacy/perl -MOrw::Rules=NEWEST -le 'print(NEWEST)' > "$at/rules.txt"
     for file in "$at"/runs/*/{metrics,timing}.tsv; do

@@ -72,6 +72,11 @@ static float worst_of(const orw_batch *scored) {
     return least < most ? below : fminf(least - 1, below);
 }
 
+static const char *reward_named(const orw_finetune_setup *setup) {
+    const orw_config *config = setup->place->config;
+    return orw_config_has(config, "reward") ? orw_config_raw(config, "reward") : setup->rewards->part[0].reward->name;
+}
+
 orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored) {
     const orw_finetune_setup *setup = set->setup;
     const orw_batch *batch = set->batch;
@@ -90,8 +95,9 @@ orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored) {
     if (!orw_counts_as_worst(setup->place->config)) return ORW_OK;
     const float worst = worst_of(scored);
     if (isnan(worst))
-        return orw_error(ORW_ERR_NUMERIC, "round %d: none of the %d samples has a score; expected at least one",
-                         batch->round, batch->plan.batch);
+        return orw_error(ORW_ERR_NUMERIC,
+                         "round %d: none of the %d samples has a score; expected at least one from the reward %s",
+                         batch->round, batch->plan.batch, reward_named(setup));
     for (int i = 0; i < count; i++)
         if (!isfinite(scored->reward[i]) && !broken[i / entries]) scored->reward[i] = worst;
     return ORW_OK;

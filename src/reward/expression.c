@@ -88,9 +88,17 @@ static orw_status read_argument(cursor *c, orw_reward_term *term) {
     return ORW_OK;
 }
 
+static orw_status refuse_bare_file(const cursor *c) {
+    const int length = (int)strcspn(c->at, " \t+,:*");
+    if (length < 3 || strncmp(c->at + length - 3, ".py", 3) != 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: found the file '%.*s', expected python:%.*s, or command: before a program",
+                     c->key, length, c->at, length, c->at);
+}
+
 static orw_status read_term(cursor *c, orw_reward_term *term) {
     *term = (orw_reward_term){.weight = 1};
     skip_blanks(c);
+    ORW_CALL(refuse_bare_file(c));
     ORW_CALL(read_weight(c, term));
     size_t length = 0;
     while (islower((unsigned char)c->at[length]) || isdigit((unsigned char)c->at[length]) || c->at[length] == '_')

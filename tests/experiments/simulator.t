@@ -98,7 +98,7 @@ run "$BUILD/bin/orw" run wings.conf --out warned --set reward=python:sim.py:slow
 is "$stopped $(grep -c 'goes on with .* [1-9][0-9]* scored' tap.err) $(python3 -c "import h5py; print(h5py.File('warned/$run/run.h5')['metrics/unscored_share'][()].max())")" "75 1 0.0" \
     "a warning that srun repeats to every simulator costs no score"
 run "$BUILD/bin/orw" run wings.conf --out none --set reward=python:sim.py:never --set finetune.on_nan=worst
-like "$status $(tail -n 1 tap.err)" "^2 .*none of the 16 samples has a score" "without any score there is no worst"
+like "$status $(tail -n 1 tap.err)" "^2 .*none of the 16 samples has a score.* python:sim.py:never" "without any score there is no worst"
 
 # A run that an exception has stopped goes on when it is told to count it.
 cat > late.py << 'END'

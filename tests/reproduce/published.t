@@ -130,6 +130,10 @@ is "$(sums)" "$before" "removed there, it goes with the next"
 
 # Runs are added on a machine that has the published ones only as tables.
 cp -R public kept
+cp -R results with-base
+mkdir with-base/figures/data/target_image/runs/base
+echo '# round' > with-base/figures/data/target_image/runs/base/evaluation.tsv
+publish with-base > /dev/null
 world later 3 0.96
 sed -i 's/^x/y/; s/7200/1800/' later/times.tsv
 mkdir later/target_image/published
@@ -137,6 +141,7 @@ publish later > /dev/null
 run publish later
 is "$(cut -f 1,5 public/standard/times.tsv | tail -n +2 | paste -sd ' ')" "x${tab}7200 y${tab}1800" "the times of added runs join the published ones, once"
 is "$(printf '%s' "$out" | grep -c withdrawn)" 0 "and no run is withdrawn"
+is "$(table runs/base/evaluation.tsv)" "# round" "nor the base model's tables"
 world fewer 2 0.96
 sed -i 's/^x/z/' fewer/times.tsv
 run publish fewer

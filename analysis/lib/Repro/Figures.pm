@@ -93,6 +93,14 @@ sub sheets_of {
         map { my $label = $labels[$_]; map { [ $_, $label ] } sheet($at, $settings[$_]) } 0 .. $#settings);
 }
 
+# The prompts of the sheets' columns, as a sentence; nothing for a model without prompts.
+sub columns_told {
+    my ($run) = @_;
+    my @prompts = map { $run->{about}{$_} } sort { length $a <=> length $b || $a cmp $b } grep { /\Aprompt\.[0-9]+\z/ } keys %{ $run->{about} };
+    @prompts = split /\s*\|\s*/, $run->{config}{'base.prompts'} // '' unless @prompts;
+    return @prompts > 1 && @prompts <= 12 ? "The samples' columns: " . join('; ', @prompts) . '.' : ();
+}
+
 # Panels above sheets, at the width of one column of a paper or of two (page.gp).
 sub write_page {
     my ($at, $script, $columns, $panels, $sheets, $caption) = @_;
@@ -151,7 +159,7 @@ sub draw_figure {
     my @panels = map { panel_of($results, $experiment, $rows[$_], @rows > 1 ? "$name-" . ($_ + 1) : $name) } 0 .. $#rows;
     my @sheets = sheets_of($at, $experiment, @rows);
     return unless @panels || @sheets && $rows[0]{kind} eq 'samples';
-    my $caption = join ' ', uniq grep { length } map { $_->{caption} } @panels;
+    my $caption = join ' ', uniq grep { length } (map { $_->{caption} } @panels), map { columns_told($_->{first}) } map { $_->{settings}[0] // () } @sheets ? @panels : ();
     my $method = join ' ', uniq map { $_->{method} =~ /(\S.*?\.)(?= |\z)/g } @panels;
     my @plots = grep { $_->{script} } @panels;
     my @headings = headings_of(@plots);

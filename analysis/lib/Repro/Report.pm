@@ -97,7 +97,7 @@ sub verdict_table {
         [ tag("a href=\"#$_->{experiment}-$_->{claim}\"", $_->{title}), $_->{paper}, $_->{here},
             tag('div', badge($_->{verdict}), $_->{budget} =~ /\b[12] seeds?\z/ ? tag('div class=small', 'too few seeds') : (),
                 $_->{changes} ? tag('div class=small', "$_->{changes}; $_->{beside}") : ()),
-            $_->{hacking} eq 'possible' ? badge('possible') : $_->{hacking} =~ s/\A-\z/–/r, $_->{drift} || '–', tag('span class=small', $_->{budget}) ]
+            $_->{hacking} eq 'possible' ? badge('possible') : $_->{hacking} =~ s/\A-\z/–/r, $_->{drift} || '–', tag('span class=small', "$_->{experiment}: $_->{budget}") ]
     } @verdicts);
 }
 
