@@ -20,8 +20,12 @@ if command -v gnuplot > /dev/null; then
     "$ORW_ROOT/analysis/report.pl" --out mine --profile standard --published none > report.log 2>&1
     verdicts() { awk -F '\t' '$10 ~ /^mnist/' "$1/claims.tsv" | cut -f 1-9 | sort; }
     is "$(verdicts mine)" "$(verdicts "$published")" "and judged as they were"
+    run "$ORW_ROOT/reproduce.sh" figures --published --profile evidence --only text_image-cubes --out "$PWD/evidence"
+    like "$out" "^C13 .* (text_image-cubes): reproduced with changes" "a verdict names its experiment"
+    like "$(cat evidence/figures/text_image-cubes/figure-cubes.about)" "columns: a green cube on the right of a blue cube; a red cube on top" \
+        "and a figure the prompts of its samples, in their order"
 else
-    for _ in 1 2 3; do skip "gnuplot is not installed"; done
+    for _ in 1 2 3 4 5; do skip "gnuplot is not installed"; done
 fi
 
 mkdir cubes
