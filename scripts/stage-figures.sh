@@ -66,7 +66,10 @@ stage_figures() {
 
 say_verdicts() {
     [ -f "$out/verdicts.tsv" ] || return 0
-    say "$(awk -F '\t' 'NR > 1 { printf "%-4s %s (%s): %s%s%s\n", $1, $2, $11, $5, $6 != "-" ? " (" $6 ")" : "", $10 ~ /[^0-9][12] seeds?$/ ? " (too few seeds)" : "" }' "$out/verdicts.tsv")"
+    say "$(awk -F '\t' 'NR > 1 {
+        remarks = $6 == "-" ? "" : $6
+        if ($10 ~ /[^0-9][12] seeds?$/) remarks = remarks (remarks == "" ? "" : "; ") "too few seeds"
+        printf "%-4s %s (%s): %s%s\n", $1, $2, $11, $5, remarks == "" ? "" : " (" remarks ")" }' "$out/verdicts.tsv")"
 }
 
 are_drawn() {

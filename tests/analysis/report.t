@@ -23,7 +23,7 @@ report $? "a few lines"
 unlike "$said" 'cc something\|nothing is trained\|runs done' "without the details"
 like "$said" "^details: $PWD/out/log.txt" "which are in a file that is named"
 is "$(grep -c 'cc something\|^4 of 4 runs done' out/log.txt)" 2 "and holds them"
-like "$said" '^C4 .*: inconclusive (too few seeds)' "the verdicts are said"
+like "$said" '^C4 .* (compression-digits): inconclusive (normalised weights, .*; too few seeds)' "the verdicts are said"
 is "$(tail -n 1 tap.out)" "report: $PWD/out/report.html" "and where the report is"
 run reproduce --set base.init=nothing
 is "$status $(grep -c . tap.err) $(grep -c '^orw: error: base.init' tap.err)" "2 1 1" "an error comes through, in one line"
