@@ -8,8 +8,7 @@ planned=$(cd "$ORW_ROOT" && awk -F '\t' '$1 == "quick" { sub(/steering=[0-9]*/, 
 awk -v a="$said" -v b="$planned" 'BEGIN { exit !(a >= b && a < 1.2 * b) }'
 report $? "README's minutes: $said said, $planned for runs, build and figures by the table"
 
-sed '/<!-- verdicts/,/<!-- .verdicts/d' "$ORW_ROOT/README.md" > prose
-is "$(awk 'length > 240' prose | wc -l | tr -d ' ') $([ "$(wc -w < prose)" -le 600 ] && echo short)" "0 short" \
+is "$(awk 'length > 240' "$ORW_ROOT/README.md" | wc -l | tr -d ' ') $([ "$(sed '/<!-- verdicts/,/<!-- .verdicts/d' "$ORW_ROOT/README.md" | wc -w)" -le 600 ] && echo short)" "0 short" \
     "README.md, without its generated table, is short enough to be read to its end"
 is "$(grep -o '`[a-z_/]*/[a-z_/]*\.[a-z]*`' "$ORW_ROOT/CONTRIBUTING.md" | tr -d '`' | while read -r file; do
     [ -f "$ORW_ROOT/$file" ] || echo "$file"
