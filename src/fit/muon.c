@@ -92,13 +92,16 @@ static double work_of(const orw_network *network, int i) {
     return n * (2.0 * rows * columns + (4 * ITERATIONS - 3) * n * n);
 }
 
+static double total_work(const orw_network *network) {
+    double all = 0;
+    for (int i = 0; i < orw_network_parameter_count(network); i++) all += work_of(network, i);
+    return all;
+}
+
 double orw_muon_largest_share(const orw_network *network) {
-    double all = 0, most = 0;
-    for (int i = 0; i < orw_network_parameter_count(network); i++) {
-        all += work_of(network, i);
-        most = fmax(most, work_of(network, i));
-    }
-    return all > 0 ? most / all : 1;
+    double most = 0;
+    for (int i = 0; i < orw_network_parameter_count(network); i++) most = fmax(most, work_of(network, i));
+    return most > 0 ? most / total_work(network) : 1;
 }
 
 /* The matrices in their order, cut into one run of about equal work per rank. */
@@ -107,9 +110,7 @@ typedef struct matrix_shares {
 } matrix_shares;
 
 static matrix_shares shares_of(const orw_network *network, int ranks) {
-    double all = 0;
-    for (int i = 0; i < orw_network_parameter_count(network); i++) all += work_of(network, i);
-    return (matrix_shares){0, all / ranks};
+    return (matrix_shares){0, total_work(network) / ranks};
 }
 
 static int next_owner(matrix_shares *shares, double work) {
