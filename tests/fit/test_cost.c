@@ -1,0 +1,42 @@
+/* test_cost.c - what the ranks divide of an update and what each repeats, from given times of the optimisers' steps. */
+#include "orw/private/cost.h"
+
+#include "../model/support.h"
+#include "../tap.h"
+#include "orw/local.h"
+#include "orw/loop.h"
+
+/* Ten updates with a gradient of 2 s and a step of 1 s by AdamW, of `muon` s by Muon. */
+static orw_cost cost_of(const char *hidden, const char *optimiser, double muon) {
+    const orw_option *const tables[] = {orw_train_options, orw_finetune_options, NULL};
+    ORW_LOCAL(orw_network_destroy) orw_network *network = build("kind=mlp dimension=2", hidden);
+    ORW_LOCAL(orw_config_destroy) orw_config *config = NULL;
+    orw_cost cost = {0};
+    if (!network) abort();
+    const size_t P = orw_network_size(network);
+    orw_costing = &cost;
+    if (orw_config_create(&config, tables) != ORW_OK ||
+        orw_config_set(config, ORW_FORMAT("finetune.optimiser=%s", optimiser)) != ORW_OK ||
+        orw_cost_remember(ORW_FORMAT("optimiser %zu 0", P), (orw_unit_cost){1, 0}) != ORW_OK ||
+        orw_cost_remember(ORW_FORMAT("optimiser %zu 1", P), (orw_unit_cost){muon, 0}) != ORW_OK ||
+        orw_cost_add_updates(config, "finetune", network, 10, (orw_unit_cost){2, 0}, 1, 0) != ORW_OK)
+        diag("%s", orw_error_text());
+    orw_costing = NULL;
+    orw_cost_forget();
+    return cost;
+}
+
+static void check(orw_cost cost, double divided, double repeated, const char *name) {
+    ok(cost.divided == divided && cost.repeated == repeated, "%s: %g s divided, %g s repeated", name, cost.divided,
+       cost.repeated);
+}
+
+int main(void) {
+    const char *four_matrices = "hidden=32,32,32,32,32";
+    check(cost_of(four_matrices, "adamw", 9), 20, 10, "every rank repeats AdamW's step");
+    check(cost_of(four_matrices, "muon", 9), 80, 30, "ranks divide three of Muon's four equal matrices");
+    check(cost_of("hidden=32,32", "muon", 9), 20, 90, "a single matrix is not divided");
+    check(cost_of("hidden=8", "muon", 9), 20, 90, "nor is anything without a matrix");
+    check(cost_of(four_matrices, "muon", 0.5), 20, 5, "nor a step that was timed below AdamW's");
+    return done_testing();
+}
