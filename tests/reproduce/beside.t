@@ -24,8 +24,10 @@ if command -v gnuplot > /dev/null; then
     like "$out" "^C13 .* (text_image-cubes): reproduced with changes" "a verdict names its experiment"
     like "$(cat evidence/figures/text_image-cubes/figure-cubes.about)" "columns: a green cube on the right of a blue cube; a red cube on top" \
         "and a figure the prompts of its samples, in their order"
+    run "$ORW_ROOT/reproduce.sh" figures --published --profile evidence --only finetune-prompts --out "$PWD/ten"
+    like "$(cat ten/figures/finetune-prompts/figure-ten-prompts.about)" "columns: a red car; a blue car; .*; a bird on grass\." "those of base.prompts too"
 else
-    for _ in 1 2 3 4 5; do skip "gnuplot is not installed"; done
+    for _ in 1 2 3 4 5 6; do skip "gnuplot is not installed"; done
 fi
 
 mkdir cubes
