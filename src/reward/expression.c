@@ -98,8 +98,9 @@ static orw_status refuse_bare_file(const cursor *c) {
 static orw_status read_term(cursor *c, orw_reward_term *term) {
     *term = (orw_reward_term){.weight = 1};
     skip_blanks(c);
-    ORW_CALL(refuse_bare_file(c));
+    ORW_CALL(refuse_bare_file(c)); /* ./mine.py begins as a weight does */
     ORW_CALL(read_weight(c, term));
+    ORW_CALL(refuse_bare_file(c));
     size_t length = 0;
     while (islower((unsigned char)c->at[length]) || isdigit((unsigned char)c->at[length]) || c->at[length] == '_')
         length++;

@@ -64,6 +64,8 @@ static void test_refused(void) {
     refused("a b", false, "expected + between parts");
     refused("mine.py", false, "expected python:mine.py,");
     refused("a + ./mine.py:score", false, "expected python:./mine.py,");
+    refused("2*mine.py", false, "expected python:mine.py,");
+    refused("a + -2 * ./mine.py", false, "expected python:./mine.py,");
     refused("0.5 a", false, "and * before");
     refused("nan*a", false, "expected + between");
     refused("-inf*a", false, "finite weight");
