@@ -128,12 +128,33 @@ END
     is "$(grep -c yield_when_idle=1 environment.0)" 0 "they do not where the caller says so"
     : > dies
     found=$(unset MPIRUN && reproduce run --profile smoke --np 2)
-    like "$(printf '%s' "$found" | tr '\n' ' ')" "rank 1 .*signal 9" "what mpirun says of a rank that died stays"
+    like "$? $(printf '%s' "$found" | tr '\n' ' ')" "^137 .*reproduce.sh: .*signal 9 (KILL)" "of a rank that died, the signal is named"
     rm dies
     mv toy.kept build/bin/toy
 else
     for _ in 1 2 3 4 5; do skip "mpirun is not Open MPI's"; done
 fi
+
+# Open MPI 4 does not always name a rank that dies while the job starts, so an mpirun with fixed words stands in for it.
+mkdir ../fixed
+cat > ../fixed/mpirun <<'END'
+#!/bin/sh
+[ "$1" != --version ] || exit 0
+rule=$(printf '%074d' 0 | tr 0 -)
+printf '%s\n' "$rule" 'Primary job  terminated normally, but ...' "$rule" ${NAMES:+"$rule" "$NAMES" "$rule"} >&2
+exit "$ENDS"
+END
+chmod +x ../fixed/mpirun
+under_fixed_mpirun() (
+    export ENDS="$1" NAMES="${2-}" PATH="${tree%/*}/fixed:$PATH"
+    unset MPIRUN
+    reproduce run --profile smoke --np 2
+)
+like "$(under_fixed_mpirun 137 'rank 1 exited on signal 9')" "^rank 1 exited on signal 9" "what mpirun says of a rank that died stays"
+like "$(under_fixed_mpirun 139)" "^reproduce.sh: status 139, .*signal 11 (SEGV)" "where it says nothing, the signal is still named"
+for status in 75 130 255; do
+    is "$(under_fixed_mpirun $status | grep '^reproduce.sh')" "reproduce.sh: stopped; the same command goes on where it was" "status $status is no crash"
+done
 
 rm build/bin/toy
 found=$(reproduce run --profile smoke)
