@@ -101,7 +101,8 @@ Options
   --help           this text
 
 SIGTERM and SIGUSR1 stop a run after its piece of samples or its update, with a checkpoint, and whatever else is under way at once; exit status 75
-where something is left to do, and the same command goes on.
+where something is left to do, and the same command goes on. Ctrl-C gives status 130, and the checkpoint where the launcher is mpirun itself.
+A second SIGTERM or Ctrl-C does not wait.
 
 Environment
   MPIRUN           launcher, called as \`\$MPIRUN -n N PROGRAM ...\` (default: mpirun with fitting options)
@@ -237,8 +238,10 @@ experiments() {
     done | awk '!seen[$0]++'
 }
 
+by_hand=no
 interrupted() {
     local status=$?
+    [ $by_hand = no ] || status=130
     close_log "$status"
     if [ -n "$current" ]; then
         outcome=stopped
@@ -247,6 +250,7 @@ interrupted() {
     # Open MPI 4 may say nothing of a rank that dies while the job starts. 130 is Ctrl-C.
     if [ "$status" -gt 130 ] && [ "$status" -lt 160 ]; then
         printf '%s: status %s, as when a process is ended by signal %s (%s)\n' "$me" "$status" $((status - 128)) "$(kill -l "$status")" >&2
+        [ "$status" -ne 137 ] || printf '%s: if memory ran out, lower --np or finetune.minibatch\n' "$me" >&2
     fi
     [ "$status" -le 2 ] || printf '%s: stopped; the same command goes on where it was\n' "$me" >&2
     exit "$status"
@@ -423,11 +427,15 @@ terminated() {
     [ "$terms" -le 1 ] || [ -z "$attended" ] || kill -s TERM -- "$attended" 2> /dev/null || true
 }
 
-# Ctrl-C goes to mpirun as well, which ends its ranks; what attend keeps in a process group of its own does not see it.
+# What Ctrl-C does not reach is asked to stop as after SIGTERM, and waited for. All else ends at once.
 interrupted_by_hand() {
-    # Runs side by side are started where Ctrl-C does not reach them.
-    [ -z "$attended" ] || kill -s TERM -- "$attended" 2> /dev/null || true
-    exit 130
+    by_hand=yes
+    if [ -n "$attended" ] && [ $sees_ctrl_c = no ]; then
+        terminated
+    else
+        [ -z "$attended" ] || kill -s TERM -- "$attended" 2> /dev/null || true
+        exit 130
+    fi
 }
 
 stage_all() {

@@ -17,6 +17,7 @@ export PRTE_MCA_oob_tcp_keepalive_probes="${PRTE_MCA_oob_tcp_keepalive_probes:-$
 attended='' # process, or group with a minus before it
 asks=''     # the signal that asks it to stop
 nagger=''
+wrapper=() # words before the command, which --verbose does not show
 : "${signals:=0}"
 
 # attend USR1 LAUNCHER...: asked by that signal, like the drivers under a launcher that passes it on to its ranks.
@@ -28,7 +29,7 @@ attend() {
     shift
     [ "${verbose:-no}" = no ] || printf '+ %s\n' "$(printf '%q ' "$@")" >&2
     [ "$asks" = USR1 ] || set -m # a process group of its own
-    "$@" &
+    ${wrapper[@]+"${wrapper[@]}"} "$@" &
     process=$!
     attended=$process
     [ "$asks" = USR1 ] || attended=-$process

@@ -27,9 +27,25 @@ need_launcher() {
         die "$launcher: not found, expected MPI's launcher: install or load it, or name another, as in MPIRUN='srun --mpi=pmix'"
 }
 
+# mpirun answers Ctrl-C by killing its ranks, also where it was started with SIGINT ignored; a blocked signal never arrives. It has to
+# arrive where mpirun is started by a script or another program: that would die of our SIGUSR1, and leave the job running.
+can_block_ctrl_c() {
+    local launcher
+    read -r launcher _ <<< "${MPIRUN:-mpirun}"
+    launcher=$(command -v "$launcher")
+    case $launcher in */mpirun | */mpiexec) ;; *) return 1 ;; esac
+    head -c 4 "$launcher" | grep -aq ELF && perl -MPOSIX -e 1 2> /dev/null
+}
+
+sees_ctrl_c=no # of the launcher at work
+# shellcheck disable=SC2016,SC2034 # Perl's variables; attend reads wrapper, the trap of INT sees_ctrl_c
 launch() { # launch RANKS PROGRAM ARGUMENT...
-    local ranks=$1
+    local ranks=$1 wrapper=() sees_ctrl_c=yes
     shift
+    if can_block_ctrl_c; then
+        wrapper=(perl -MPOSIX -e 'sigprocmask SIG_BLOCK, POSIX::SigSet->new(SIGINT); exec { $ARGV[0] } @ARGV; die "$ARGV[0]: $!\n"' --)
+        sees_ctrl_c=no
+    fi
     if [ -n "${MPIRUN:-}" ]; then
         # shellcheck disable=SC2086
         attend USR1 $MPIRUN -n "$ranks" "$@"
@@ -56,6 +72,7 @@ through() {
 }
 
 # Without Open MPI's paragraphs on a program that ended with a status of its own: the program has said why. Those on a rank that died stay.
+# Also without its note on SIGUSR1, by which we ask for a checkpoint.
 without_mpirun() {
-    sed -u '/^-\{70,\}$/{N;/\n\(Primary job  *terminated normally\|\(mpirun\|prterun\) detected that one or more processes exited with non-zero\)/!b;:skip;N;/\n-\{70,\}$/!b skip;d}'
+    sed -u -e "/: Forwarding signal $(kill -l USR1) to job/d" -e '/^-\{70,\}$/{N;/\n\(Primary job  *terminated normally\|\(mpirun\|prterun\) detected that one or more processes exited with non-zero\)/!b;:skip;N;/\n-\{70,\}$/!b skip;d}'
 }

@@ -16,7 +16,7 @@ sleeps=0
 while [ -e hold ] && [ $sleeps -lt 100 ]; do sleep 0.1; sleeps=$((sleeps + 1)); done
 sleep 0.3
 rm "at-work/$$"
-case "$*" in *--bad*) exit 2 ;; esac
+case "$*" in *--bad*) exit 2 ;; *--killed*) kill -9 $$ ;; esac
 END
 chmod +x worker
 fresh() {
@@ -50,6 +50,9 @@ run abreast 1 "--a
 --bad
 --c" ./worker
 is "$status:$(wc -l < calls | tr -d ' ')" "2:2" "the first that fails: its status, and none is begun behind it"
+run abreast 2 "--killed 1
+--b 2" ./worker
+is "$status:$(printf '%s\n' "$err" | sed -n '/^the run/,$p')" "137:the run with --killed 1 ended with status 137" "one that is killed is named last, and no other"
 fresh
 : > hold
 start 2 "--a

@@ -1,4 +1,5 @@
 # failures.t - tests/run in a tree of its own: its output ends with the checks that failed and the comments around them.
+# shellcheck disable=SC2016 # the toy tests expand them
 . "$ORW_ROOT/tests/tap.sh"
 
 mkdir -p tree/tests/toy tree/scratch

@@ -152,6 +152,7 @@ under_fixed_mpirun() (
 )
 like "$(under_fixed_mpirun 137 'rank 1 exited on signal 9')" "^rank 1 exited on signal 9" "what mpirun says of a rank that died stays"
 like "$(under_fixed_mpirun 139)" "^reproduce.sh: status 139, .*signal 11 (SEGV)" "where it says nothing, the signal is still named"
+is "$(under_fixed_mpirun 137 | grep -c memory) $(under_fixed_mpirun 139 | grep -c memory)" "1 0" "SIGKILL alone suggests a lack of memory"
 for status in 75 130 255; do
     is "$(under_fixed_mpirun $status | grep '^reproduce.sh')" "reproduce.sh: stopped; the same command goes on where it was" "status $status is no crash"
 done
