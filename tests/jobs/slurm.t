@@ -54,12 +54,15 @@ is "$(squeue -h)" "" "are not submitted"
 "$BUILD/bin/target_image" "$config" --out alone $settings > alone.log 2>&1 &
 alone=$!
 
+# No job starts until the test watches: on a busy machine they could all be done by then.
+scontrol update PartitionName=main State=DOWN
 run submit
 is "$status" 0 "the chain is submitted: $err"
 array=$(cut -f 2,3 out/jobs/submitted.tsv | sed -n 's/\torw-smoke-target_image-runs$//p')
 is "$(squeue -h -o '%j' | sort | paste -sd ' ')" "orw-smoke-figures orw-smoke-target_image-models orw-smoke-target_image-runs" "squeue shows it"
 run submit
 is "$status:$(wc -l < out/jobs/submitted.tsv)" "0:3" "submitted twice, it is there once"
+scontrol update PartitionName=main State=UP
 
 until_true 120 saved orw-alpha0-seed1
 report $? "models are done, a run is under way" || tap_show queue "$(squeue)" logs "$(tail -n 3 out/jobs/*.out)"
