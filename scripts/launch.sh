@@ -20,19 +20,18 @@ mpirun_options() {
     if mpirun --version 2>&1 | grep -q 'Open MPI'; then echo '--bind-to none --oversubscribe'; fi
 }
 
+launcher_name() { awk '{ print $1; exit }' <<< "${MPIRUN:-mpirun}"; }
+
 need_launcher() {
-    local launcher
-    read -r launcher _ <<< "${MPIRUN:-mpirun}"
-    command -v "$launcher" > /dev/null ||
-        die "$launcher: not found, expected MPI's launcher: install or load it, or name another, as in MPIRUN='srun --mpi=pmix'"
+    command -v "$(launcher_name)" > /dev/null ||
+        die "$(launcher_name): not found, expected MPI's launcher: install or load it, or name another, as in MPIRUN='srun --mpi=pmix'"
 }
 
 # mpirun answers Ctrl-C by killing its ranks, also where it was started with SIGINT ignored; a blocked signal never arrives. It has to
 # arrive where mpirun is started by a script or another program: that would die of our SIGUSR1, and leave the job running.
 can_block_ctrl_c() {
     local launcher
-    read -r launcher _ <<< "${MPIRUN:-mpirun}"
-    launcher=$(command -v "$launcher")
+    launcher=$(command -v "$(launcher_name)")
     case $launcher in */mpirun | */mpiexec) ;; *) return 1 ;; esac
     head -c 4 "$launcher" | grep -aq ELF && perl -MPOSIX -e 1 2> /dev/null
 }
