@@ -250,7 +250,7 @@ interrupted() {
     # Open MPI 4 may say nothing of a rank that dies while the job starts. 130 is Ctrl-C.
     if [ "$status" -gt 130 ] && [ "$status" -lt 160 ]; then
         printf '%s: status %s, as when a process is ended by signal %s (%s)\n' "$me" "$status" $((status - 128)) "$(kill -l "$status")" >&2
-        [ "$status" -ne 137 ] || printf '%s: if memory ran out, lower --np or finetune.minibatch\n' "$me" >&2
+        [ "$status" -ne 137 ] || printf '%s: if memory ran out, lower --np, or see "Long rounds" in docs/running.md\n' "$me" >&2
     fi
     [ "$status" -le 2 ] || printf '%s: stopped; the same command goes on where it was\n' "$me" >&2
     exit "$status"
