@@ -7,16 +7,17 @@ unset MPIRUN SLURM_JOB_ID PBS_JOBID LSB_JOBID
 # ---- abreast by itself, with a program that notes how many are at work
 cat > worker <<'END'
 #!/bin/sh
-trap 'echo "asked $*" >> said; exit 75' USR1
+case "$*" in *--no-handler*) ;; *) trap 'echo "asked $*" | tee -a said >&2; exit 75' USR1 ;; esac
 : > "at-work/$$"
 sleep 0.2
 ls at-work | wc -l >> counts
 echo "$*" >> calls
+case "$*" in *--killed*) until grep -q -e --b calls; do sleep 0.1; done; kill -9 $$ ;; esac
 sleeps=0
 while [ -e hold ] && [ $sleeps -lt 100 ]; do sleep 0.1; sleeps=$((sleeps + 1)); done
 sleep 0.3
 rm "at-work/$$"
-case "$*" in *--bad*) exit 2 ;; *--killed*) kill -9 $$ ;; esac
+case "$*" in *--bad*) exit 2 ;; esac
 END
 chmod +x worker
 fresh() {
@@ -50,9 +51,19 @@ run abreast 1 "--a
 --bad
 --c" ./worker
 is "$status:$(wc -l < calls | tr -d ' ')" "2:2" "the first that fails: its status, and none is begun behind it"
+fresh
+: > hold
 run abreast 2 "--killed 1
 --b 2" ./worker
-is "$status:$(printf '%s\n' "$err" | sed -n '/^the run/,$p')" "137:the run with --killed 1 ended with status 137" "one that is killed is named last, and no other"
+is "$status:$(printf '%s\n' "$err" | grep -E '^(asked|the run)')" "137:asked --b 2
+the run with --killed 1 ended with status 137" "one that is killed is named last, and no other"
+fresh
+start 1 --no-handler ./worker 2> err &
+process=$!
+for _ in $(seq 100); do [ ! -s calls ] || break; sleep 0.1; done
+kill -s USR1 $process
+wait $process
+is "$? $(grep -c '^the run' err)" "75 0" "one that dies of our own signal is not named"
 fresh
 : > hold
 start 2 "--a
