@@ -3,7 +3,7 @@
 # Begin with an empty output folder: rattler-build keeps an earlier tarball of the same name there, and would build that one.
 # conda-forge has neither inih nor Random123: they are taken from the prefix ORW_EXTRAS (default /usr) and compiled in.
 context:
-  version: 0.2.0
+  version: 0.4.0
   repository: ${{ env.get("ORW_GIT", default="") }}
 
 package:
