@@ -50,6 +50,9 @@ sub judged {
     my $results = read_results($home, $out, $profile);
     judge($results, %checks);
     write_verdicts($results);
+    for my $experiment (@{ $results->{experiments} }) {
+        print STDERR "warning: $experiment->{name}: " . tr/\x00-\x1f\x7f/?/r . "\n" for @{ $experiment->{warnings} };
+    }
     return $results;
 }
 

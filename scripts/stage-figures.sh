@@ -5,7 +5,8 @@
 figures_inputs() (
     cd "$root" || exit
     {
-        find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \) -print
+        find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \
+            -o -name experiment.tsv -o -name page.md \) -print
         find analysis -type f
         [ -z "$own" ] || find -L "${own%/*}/" -maxdepth 1 -type f \( -name figures.sh -o -name '*.gp' -o -name README.md \)
         find results/published -name claims.tsv 2> /dev/null || true
@@ -20,6 +21,7 @@ need_drawing_tools() {
 }
 
 drawn=' ' # the experiments whose figures this process has drawn as they ended
+omissions='' # lines of the log about figures that were not drawn and checks that were not judged
 
 # stage_figures [EXPERIMENT]: all that are there, or those of one that has ended, and the report.
 stage_figures() {
@@ -54,9 +56,11 @@ stage_figures() {
         attend TERM draw
     fi
     exec 4>&-
+    [ -z "$log" ] || omissions+=$(since_mark | grep -aE '^(warning: |figures: .*(not drawn: |without cairo))' || true)$'\n'
     finish
     aside=0
     if [ $# -eq 0 ]; then
+        say "$(awk 'NF && !seen[$0]++' <<< "$omissions")"
         say_verdicts
         say "report: $out/report.html"
     elif [ "$drawn" = " $1 " ]; then
@@ -74,6 +78,7 @@ say_verdicts() {
 
 are_drawn() {
     inputs=$(figures_inputs)
+    [ -z "$(find "$out/figures/data" -maxdepth 2 -name '*.error' 2> /dev/null)" ] || return 1 # what failed is tried again
     [ "$inputs" = "$(head -n 1 "$out/figures/stamp" 2> /dev/null)" ] && (cd "$out" && tail -n +2 figures/stamp | sha256sum --check --status)
 }
 

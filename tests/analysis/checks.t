@@ -154,6 +154,48 @@ for run in own/figures/data/mine/runs/b-*; do printf 'run.finetune.clip\t2\nrun.
 run "$steps" report --out own
 is "$status $err" "0 " "groups that differ in several keys get a report"
 
+# ---- every row of a user's table is accounted for
+world sweep mine <<END
+* reward_mean:0:1
+a orw 0
+a orw 1 reward_mean:0:0.5
+b raft 0 reward_mean:0:3
+b raft 1 reward_mean:0:2
+variate orw 0 weight.control_variate=1
+END
+sed -i 's/^run.group\t[ab]$/run.group\tmain/' sweep/figures/data/mine/runs/*/provenance.tsv
+ask() { # ask ROW...
+    printf '%s\n' "$head" "$@" | tr '\t' , > own.csv
+    run "$steps" report --out sweep --checks mine=own.csv
+    rows=$(awk -F '\t' '$21 == "x" && $22 != "-" { print $3, $5, $9 }' sweep/claims.tsv | paste -sd '|')
+}
+ask C3,x,claim,reward_mean,end,main:0,,above,2
+is "$rows|$(of sweep C3 verdict)|$err" "main:0 (a) 1 fails|main:0 (b) 3 holds|not reproduced|" "a check that fits two settings is made for both"
+ask C3,x,claim,reward_mean,difference,main:0,main:1,above,0
+is "$rows" "main:0 (a) against main:1 (a) 0.5 holds|main:0 (b) against main:1 (b) 1 holds" "each against its own other α"
+ask Mine,x,claim,reward_mean,end,variate:0,,above,0 Mine,x,claim,reward_mean,end,main:0.1,,above,0
+is "$status $rows" "0 variate:0 1 holds|main:0.1 - not run" "one that fits none has a row, as has the rest of its case"
+like "$err" '^warning: .*own.csv: line 3: .*main:0.1.*main:1' "a warning names it, and the runs that are there"
+like "$(cat sweep/report.html)" 'own.csv: line 3' "so does the report"
+ask C3,x,claim,reward_mean,end,variate:0,,above,0 C4,x,claim,alike,end,main:0,,above,0 C5,x,judge,reward_mean,end,main:0,,above,0
+like "$(paste -s tap.err)" "line 2: .*control variate.*line 3: .*'alike'.*line 4: .*role claim" "other reasons for no verdict"
+ask '<Stiff> beams,x,claim,reward_mean,gain,main:0,,above,0' Light,x,claim,reward_mean,gain,variate:0,,below,0
+is "$(of sweep '<Stiff> beams' verdict) $(of sweep Light verdict)" "holds fails" "claims of one's own"
+is "$(grep -c '&#60;Stiff&#62; beams' sweep/report.html) $(grep -c '<Stiff\|Reproduction' sweep/report.html)" "1 0" "are reported without the paper's"
+mkdir sweep/mine && printf 'claims\treward_maen rises, reward_mean rises\n' > sweep/mine/experiment.tsv
+ask C3,x,claim,reward_mean,end,main:0,,above,2
+like "$err" "experiment.claims: .*'reward_maen'.*reward_mean" "a misspelt column gets a warning"
+is "$(awk -F '\t' '$2 == "reward_maen rises" { print $9 }' sweep/claims.tsv | uniq)" "no such column" "and an outcome of its own"
+like "$(cat sweep/report.html)" '>reward_mean rises<' "experiment.claims is reported beside a claim of the paper"
+sed -i 's/^run.group\tlogit$/run.group\torw/' wide/figures/data/target_image/runs/*/provenance.tsv
+like "$(judge wide 2>&1)" '^warning: .*orw:0 fits 2' "the suite's checks say that they fit several settings"
+
+if command -v gnuplot > /dev/null; then
+    echo 'orw orw 0 watched_p_even:0.5:0.9' | world single target_image
+    "$steps" draw --out single --only target_image/figure-3 > /dev/null
+    exists single/figures/target_image/figure-3.svg "a figure is drawn with the one panel that has runs"
+fi
+
 for table in "$ORW_ROOT"/analysis/*/checks.tsv; do
     name=$(basename "${table%/*}")
     mkdir -p "empty/figures/data/$name"

@@ -48,10 +48,15 @@ like "$shown" 'Not run here: [^.]*Online beats offline' "but for their claims' t
 cp out/verdicts.tsv expected
 printf '#!/bin/sh\nexit 1\n' > tools/gnuplot
 chmod +x tools/gnuplot
-rm -r out/verdicts.tsv out/figures/data/compression-digits/runs
+rm -r out/figures/stamp out/verdicts.tsv out/figures/data/compression-digits/runs
 PATH=$PWD/tools:$PATH "$ORW_ROOT/analysis/steps.pl" export judge --out out && cmp -s expected out/verdicts.tsv
 report $? "verdicts need no gnuplot"
+run reproduce
+like "$(cat tap.out)" 'not drawn: figure-4' "the stage all names a figure that is not drawn"
+like "$(perl -0pe 's/<details.*//s' out/report.html)" 'not drawn: figure-4' "so does the top of the report"
 rm tools/gnuplot
+run reproduce figures
+is "$status $(grep -c 'not drawn' out/report.html)" "0 0" "the next call draws it"
 
 run "$ORW_ROOT/scripts/dev/publish-results.sh" out --profile quick --to public
 is "$status $(cmp expected public/quick/verdicts.tsv)" "0 " "the published tables give the same verdicts: $err"

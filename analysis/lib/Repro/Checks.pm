@@ -5,7 +5,8 @@ package Repro::Checks;
 use strict;
 use warnings;
 use Exporter 'import';
-use Repro::Measure qw(is_named is_value takes_two values_of);
+use List::Util qw(uniq);
+use Repro::Measure qw(is_named is_value missing_column takes_two values_of);
 use Repro::Runs qw(select_settings uses_paper_loss);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_table refuse);
@@ -16,7 +17,8 @@ use constant LEAST_SEEDS => 3;
 sub check_row {
     my ($row, $known) = @_;
     my $expect = sub { my ($column, $good, $what) = @_; refuse($row, "$column: found '$row->{$column}', expected $what") unless $good };
-    $expect->('claim', $row->{claim} ne '' && !grep({ !$known->{claims}{$_} } split ' ', $row->{claim}), 'claims of analysis/paper/claims.tsv');
+    $expect->('claim', scalar(@{ $row->{claims} }) && ($row->{own} || !grep { !$known->{claims}{$_} } @{ $row->{claims} }),
+        'claims of analysis/paper/claims.tsv, or a name of your own that is not C and a number');
     $expect->('case', $row->{case} ne '', 'a name');
     $expect->('role', scalar($row->{role} =~ /\A(?:claim|judge|drift|note)\z/), 'claim, judge, drift or note');
     return if $row->{role} eq 'note';
@@ -37,11 +39,16 @@ sub check_row {
     return;
 }
 
-# read_checks(PATH, { claims, columns, groups }): its rows. The three are sets of the names that a row may use.
+# read_checks(PATH, { claims, columns, groups }): its rows. The three are sets of the names that a row may use. Each row gets { claims, own }:
+# a cell like "C2 C12" lists claims of the paper, and any other text names one claim of the user's own.
 sub read_checks {
     my ($path, $known) = @_;
     my @rows = read_table($path, qw(claim case role quantity value runs against test bound paper shown));
-    check_row($_, $known) for @rows;
+    for my $row (@rows) {
+        $row->{own} = $row->{claim} !~ /\A(?:C[0-9]+[\s,;]*)*\z/i;
+        $row->{claims} = [ $row->{own} ? $row->{claim} : split ' ', $row->{claim} ];
+        check_row($row, $known);
+    }
     return @rows;
 }
 
@@ -56,30 +63,69 @@ sub outcome {
     return $near > 0 ? 'holds' : $far > 0 ? 'unclear' : 'fails';
 }
 
-# The row with { n, mean, low, high, outcome, settings }, for a setting and the one that it may be held against.
+# The row with { n, mean, low, high, outcome, settings }, for a setting and the one that it may be held against. Where there is no number,
+# { problem } says why.
 sub evaluate {
     my ($row, @settings) = @_;
-    my @values = (grep { !$_ } @settings) ? () : values_of(@$row{qw(value quantity)}, @settings);
+    my @values = values_of(@$row{qw(value quantity)}, @settings);
     my $found = { %{ interval(@values) }, seeds => scalar @values };
-    return { %$row, %$found, settings => [ grep { $_ } @settings ], outcome => outcome($found, @$row{qw(test bound)}) };
+    my ($missing) = map { missing_column($row->{quantity}, $_) } @settings;
+    $found->{problem} = $missing // (@values ? "no run has a number for $row->{quantity}" : 'the two settings have no seed in common') unless $found->{n};
+    return { %$row, %$found, settings => \@settings, outcome => outcome($found, @$row{qw(test bound)}) };
 }
 
-# Claims are judged on the paper's loss alone. A selector that fits several settings, as after a sweep over another key, names none.
-sub the_setting {
+sub not_run { my ($row, %why) = @_; return { %$row, %why, n => 0, seeds => 0, settings => [], outcome => 'not run' } }
+
+# The paper's claims are judged on the paper's loss alone.
+sub settings_for {
+    my ($experiment, $row, $selector) = @_;
+    return grep { $row->{own} || uses_paper_loss($_) } select_settings($experiment, $selector);
+}
+
+sub why_no_setting {
     my ($experiment, $selector) = @_;
-    my @settings = grep { uses_paper_loss($_) } select_settings($experiment, $selector);
-    return @settings == 1 ? $settings[0] : undef;
+    return "the runs of $selector use the control variate or relabelling, so they decide no claim of the paper" if select_settings($experiment, $selector);
+    my @there = uniq map { "$_->{group}:$_->{alpha}" } @{ $experiment->{settings} };
+    return "no complete run fits $selector" . (@there ? ', expected one of ' . join ', ', @there : '');
 }
 
-# A result for each selector in the row's `runs`.
+# The settings that one is held against: those that differ from it in alpha alone, or else all.
+sub partners {
+    my ($setting, @against) = @_;
+    my @alike = grep { $_->{name} eq $setting->{name} && $_ != $setting } @against;
+    return @alike ? @alike : @against;
+}
+
+# Of a row with one selector in `runs`.
+sub evaluate_selector {
+    my ($experiment, $row, $each) = @_;
+    my @columns = grep { length $row->{$_} } qw(runs against);
+    my %fit = map { $_ => [ settings_for($experiment, $row, $row->{$_}) ] } @columns;
+    for my $column (@columns) {
+        my ($selector, $count) = ($row->{$column}, scalar @{ $fit{$column} });
+        return not_run($row, problem => why_no_setting($experiment, $selector)) unless $count;
+        return not_run($row, problem => "$selector fits $count settings, expected one", ambiguous => 1) if $count > 1 && !$each;
+    }
+    my @results;
+    for my $setting (@{ $fit{runs} }) {
+        for my $partner ($fit{against} ? partners($setting, @{ $fit{against} }) : undef) {
+            my %chosen = (runs => $setting, against => $partner);
+            my %labels = map { $_ => "$chosen{$_}{group}:$chosen{$_}{alpha} ($chosen{$_}{name})" } grep { @{ $fit{$_} } > 1 } @columns;
+            push @results, evaluate({ %$row, %labels }, @chosen{@columns});
+        }
+    }
+    return @results;
+}
+
+# evaluate_row(EXPERIMENT, ROW, EACH): at least one result for each selector in the row's `runs`. A selector may fit several settings, as after
+# a sweep over another key: with EACH all are evaluated, without it none.
 sub evaluate_row {
-    my ($experiment, $row) = @_;
+    my ($experiment, $row, $each) = @_;
     return { %$row, n => 0, outcome => '-', settings => [] } if $row->{role} eq 'note';
-    my @against = map { scalar the_setting($experiment, $_) } grep { length } $row->{against};
     my @runs = split ' ', $row->{runs};
     my @paper = split ' ', $row->{paper};
     @paper = ($row->{paper}) x @runs if @paper != @runs;
-    return map { evaluate({ %$row, runs => $runs[$_], paper => $paper[$_] }, scalar the_setting($experiment, $runs[$_]), @against) } 0 .. $#runs;
+    return map { evaluate_selector($experiment, { %$row, runs => $runs[$_], paper => $paper[$_] }, $each) } 0 .. $#runs;
 }
 
 # experiment.claims, "reward_mean rises, blank below 0.1", as checks of every setting.
@@ -87,12 +133,12 @@ sub own_checks {
     my ($experiment, $claims) = @_;
     my @results;
     for my $claim (split /\s*,\s*/, $claims) {
-        my ($column, $verb, $bound) = $claim =~ /\A(\w+) +(rises|falls|above|below) *(\S*)\z/ or next;
+        my ($column, $verb, $bound) = $claim =~ /\A\s*(\w+)\s+(rises|falls|above|below)\s*(\S*)\s*\z/ or next;
         my $row = { claim => 'own', words => $claim, quantity => $column, value => length $bound ? 'end' : 'gain', bound => number($bound) // 0,
             test => $verb =~ /rises|above/ ? 'above' : 'below' };
         push @results, map { evaluate($row, $_) } @{ $experiment->{settings} };
     }
-    $_->{outcome} = 'not tested' for grep { !$_->{n} } @results;
+    $_->{outcome} = missing_column($_->{quantity}, @{ $_->{settings} }) ? 'no such column' : 'not tested' for grep { !$_->{n} } @results;
     return @results;
 }
 

@@ -11,18 +11,32 @@ use File::Path qw(make_path);
 use List::Util qw(max min uniq);
 use POSIX ();
 use Repro::Export qw(call);
+use Repro::Measure qw(missing_column);
 use Repro::Panels qw(panel_of is_kind);
 use Repro::Rows qw(has_rows);
 use Repro::Runs qw(select_settings);
 use Repro::Table qw(content_of names_in read_table refuse write_file);
 use Repro::Words qw(for_rows labels_of);
-our @EXPORT_OK = qw(declared_figures draw_experiment);
+our @EXPORT_OK = qw(declared_figures draw_experiment failures_of);
 
 my ($without_cairo, $has_cairo, @children);
 
 sub say_line { print 'figures: ', @_, "\n"; return }
 sub quoted { return "'" . ($_[0] =~ s/[\x00-\x1f\x7f]/ /gr =~ s/'/''/gr) . "'" }
 sub words { return join ' ', map { '"' . tr/"\\/  /r . '"' } @_ }
+
+# A failure leaves NAME.error among the tables, for the report: that is written by another process.
+sub not_drawn {
+    my ($at, $name, $why) = @_;
+    my $line = "not drawn: $name: " . join ' ', split ' ', $why;
+    write_file("$at->{data}/$name.error", $line);
+    return say_line($line);
+}
+
+sub failures_of {
+    my ($experiment) = @_;
+    return map { content_of("$experiment->{data}/$_") } grep { /\.error\z/ } names_in($experiment->{data});
+}
 
 # The rows of the table for an experiment, and a curve for each column that an experiment of one's own claims something of.
 sub declared_figures {
@@ -46,7 +60,8 @@ sub write_script {
 # Runs in the tables' folder, so that lists of files are lists of words.
 sub gnuplot {
     my ($at, $script, $output, @sheets) = @_;
-    my ($format) = $output =~ /(\w+)\z/;
+    my ($file, $format) = $output =~ m{([^/]*\.(\w+))\z};
+    unlink "$at->{data}/$file.error";
     return 0 if $without_cairo && $format ne 'svg';
     local $ENV{TZ} = 'UTC0';
     my $set = 'here=' . quoted($at->{home}) . "; format='$format'; output=" . quoted($output);
@@ -58,7 +73,7 @@ sub gnuplot {
     die 'gnuplot does not draw SVG, expected one that does: ' . ($said =~ s/\s+\z//r =~ s/.*\n//sr) . "\n"
         if $format eq 'svg' && $said =~ /ambiguous terminal type|error while loading shared libraries/;
     $without_cairo = $said =~ /ambiguous terminal type/;
-    say_line($without_cairo ? 'gnuplot was built without cairo: SVG alone, no PNG or PDF' : 'not drawn: ' . ($output =~ s{.*/}{}sr) . ': ' . join ' ', split ' ', $said);
+    $without_cairo ? say_line('gnuplot was built without cairo: SVG alone, no PNG or PDF') : not_drawn($at, $file, $said || 'gnuplot failed');
     return 0;
 }
 
@@ -75,7 +90,8 @@ sub sheet {
     $at->{sheets}{$name} //= do {
         my ($done, $said) = !-f "$samples/final.h5" ? (copy("$samples/sheet.png", "$at->{figures}/$name.png"), '')
             : call($at->{orw}, 'grid', "$samples/final.h5", "$at->{figures}/$name.png", '--count', $columns * min($columns, 8), '--columns', $columns, '--scale', 1);
-        say_line("not drawn: $name: " . ($said =~ s/\s+\z//r =~ s/.*\n//sr)) if !$done && $said;
+        unlink "$at->{data}/$name.error";
+        not_drawn($at, $name, $said =~ s/\s+\z//r =~ s/.*\n//sr) if !$done && $said;
         $done;
     };
     return $at->{sheets}{$name} ? $name : ();
@@ -131,7 +147,7 @@ sub draw_with_cairo {
 
 sub draw_files {
     my ($at, $name, $panels, $sheets, $caption) = @_;
-    my ($script, @files) = ("$name.gp");
+    my ($script, @files) = ("$panels->[0]{name}.gp");
     @files = write_page($at, $script = "$name-page.gp", 2, $panels, $sheets, $caption) if @$panels > 1 || @$sheets;
     return 0 unless gnuplot($at, $script, "$at->{figures}/$name.svg", @files);
     draw_with_cairo($at, $script, "$at->{figures}/$name.$_") for 'png', $script =~ /-page/ ? 'pdf' : ();
@@ -152,10 +168,19 @@ sub headings_of {
     return uniq(grep { defined } @firsts) > 1 ? labels_of(@firsts) : ('') x @firsts;
 }
 
+# A profile may lack a quantity. One that quantities.tsv does not know either is misspelt.
+sub check_quantities {
+    my ($at, $results, $experiment, @rows) = @_;
+    my @quantities = map { split ' ', $_->{quantity} } grep { ($_->{experiment} // '*') ne '*' && $_->{kind} !~ /\.gp\z/ } @rows;
+    my ($missing) = map { missing_column($_, @{ $experiment->{settings} }) } grep { !$results->{quantities}{$_} } @quantities;
+    return $missing ? not_drawn($at, $rows[0]{name}, $missing) : unlink "$at->{data}/$rows[0]{name}.error";
+}
+
 sub draw_figure {
     my ($at, $results, $experiment, @rows) = @_;
     my ($name, $title) = @{ $rows[0] }{qw(name title)};
     $title = for_rows($title) if grep { has_rows($_->{first}) } @{ $experiment->{settings} };
+    check_quantities($at, $results, $experiment, @rows);
     my @panels = map { panel_of($results, $experiment, $rows[$_], @rows > 1 ? "$name-" . ($_ + 1) : $name) } 0 .. $#rows;
     my @sheets = sheets_of($at, $experiment, @rows);
     return unless @panels || @sheets && $rows[0]{kind} eq 'samples';
@@ -184,7 +209,7 @@ sub remove_drawn {
     my ($at, %own) = @_;
     say_line("kept your own figures of $at->{name} as they were; --conf FILE draws them anew") if %own && !$ENV{ORW_EXPERIMENT};
     unlink "$at->{figures}/$_" for grep { !$own{"$at->{name}/$_"} } names_in($at->{figures});
-    unlink "$at->{data}/$_" for grep { /\.(?:gp|svg|dat)\z/ && !$own{"data/$at->{name}/$_"} } names_in($at->{data});
+    unlink "$at->{data}/$_" for grep { /\.(?:gp|svg|dat|error)\z/ && !$own{"data/$at->{name}/$_"} } names_in($at->{data});
     return;
 }
 

@@ -6,13 +6,13 @@ package Repro::Judge;
 use strict;
 use warnings;
 use Exporter 'import';
-use List::Util qw(first);
+use List::Util qw(first uniq);
 use Repro::Checks qw(evaluate_row own_checks read_checks);
 use Repro::Export ();
 use Repro::Runs qw(read_experiment);
 use Repro::Table qw(content_of names_in read_pairs read_table write_table);
 use Repro::Verdicts qw(verdicts);
-use Repro::Words qw(data_set_of);
+use Repro::Words qw(data_set_of runs_of);
 our @EXPORT_OK = qw(read_results judge write_verdicts);
 
 # The columns of version 0.2.0, in their places, and what a check is made of.
@@ -51,26 +51,69 @@ sub known_names {
         groups => { map { $_ => 1 } @groups, $experiment->{name} eq 'theory' ? map { "T$_" } 1 .. 7 : (), map { $_->{group} } @runs } };
 }
 
-# Adds { verdicts } to the results, in the order of the claims, and { own_checks } to the experiments. TABLES: EXPERIMENT => a file of checks in
-# place of the suite's.
+# Verdicts on the claims that the user has named. The paper states no settings for them, and there is nothing to reproduce.
+sub own_verdicts {
+    my ($experiment, @checks) = @_;
+    my %word = (reproduced => 'holds', 'not reproduced' => 'fails', inconclusive => 'inconclusive');
+    my @verdicts = map { verdicts($_, [], @checks) } uniq map { $_->{claim} } grep { $_->{own} } @checks;
+    $_->{verdict} = $word{ $_->{verdict} } for map { ($_, @{ $_->{cases} }) } @verdicts;
+    return map { +{ %$_, experiment => $experiment->{name}, title => $_->{claim} } } @verdicts;
+}
+
+# The checks that are part of no verdict, once for each claim that lacks them.
+sub without_verdict {
+    my ($verdicts, @checks) = @_;
+    my (%counted, @left);
+    for my $verdict (@$verdicts) { $counted{ $verdict->{claim} }{$_} = 1 for map { @{ $_->{checks} } } @{ $verdict->{cases} } }
+    for my $check (grep { $_->{role} ne 'note' } @checks) {
+        push @left, map { +{ %$check, claim => $_ } } grep { !$counted{$_}{$check} } @{ $check->{claims} };
+    }
+    return @left;
+}
+
+# Why checks of a user's table have no number, or their case no verdict.
+sub problems_of {
+    my ($left, @checks) = @_;
+    my %has_claim = map { ("$_->{claim}\t$_->{case}" => 1) } grep { $_->{role} eq 'claim' } @$left;
+    return ((map { "$_->{_file}: line $_->{_line}: not judged: $_->{problem}" } grep { $_->{problem} } @checks),
+        map { "$_->{_file}: line $_->{_line}: no verdict on $_->{claim}: the case '$_->{case}' has no row with the role claim" }
+            grep { !$has_claim{"$_->{claim}\t$_->{case}"} } @$left);
+}
+
+# The experiment's verdicts on the paper's claims. The suite's tables serve all profiles, so missing runs are normal there; of a user's table
+# every row is accounted for.
+sub judge_table {
+    my ($results, $experiment, $table, $is_users) = @_;
+    my @stated = grep { $_->{experiment} eq $experiment->{subject} } read_table("$results->{home}/paper/settings.tsv", qw(experiment key stated preset otherwise));
+    my @checks = map { evaluate_row($experiment, $_, $is_users) } read_checks($table, known_names($results, $experiment));
+    my @verdicts;
+    for my $claim (@{ $results->{claims} }) {
+        my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no values known for this reward';
+        push @verdicts, map { +{ %$_, experiment => $experiment->{name}, title => $claim->{title}, paper => $paper, place => $claim->{_line} } }
+            verdicts($claim->{id}, \@stated, @checks);
+    }
+    $experiment->{own_verdicts} = [ own_verdicts($experiment, @checks) ];
+    $experiment->{without_verdict} = [ without_verdict([ @verdicts, @{ $experiment->{own_verdicts} } ], @checks) ] if $is_users;
+    push @{ $experiment->{warnings} }, uniq $is_users ? problems_of($experiment->{without_verdict}, @checks)
+        : map { "checks are not judged: $_->{problem}" } grep { $_->{ambiguous} } @checks;
+    return @verdicts;
+}
+
+# Adds { verdicts } to the results, in the order of the paper's claims, and { own_checks, own_verdicts, without_verdict, warnings } to the
+# experiments. TABLES: EXPERIMENT => a file of checks in place of the suite's.
 sub judge {
     my ($results, %tables) = @_;
-    my @stated = read_table("$results->{home}/paper/settings.tsv", qw(experiment key stated preset otherwise));
     for my $name (sort keys %tables) {
         die "--checks: found '$name', expected an experiment of these results\n" unless grep { $_->{name} eq $name } @{ $results->{experiments} };
     }
     my @verdicts;
     for my $experiment (@{ $results->{experiments} }) {
         my $name = $experiment->{name};
-        $experiment->{own_checks} = [ own_checks($experiment, $experiment->{own}{claims} // '') ] if $experiment->{own};
+        my @own = $experiment->{own} ? own_checks($experiment, $experiment->{own}{claims} // '') : ();
+        @$experiment{qw(own_checks own_verdicts without_verdict)} = (\@own, [], []);
+        $experiment->{warnings} = [ uniq map { "experiment.claims: $_->{problem}" } grep { $_->{problem} } @own ];
         my $table = $tables{$name} // first { -f } map { "$results->{home}/$_/checks.tsv" } $name, $experiment->{subject};
-        next unless defined $table;
-        my @checks = map { evaluate_row($experiment, $_) } read_checks($table, known_names($results, $experiment));
-        for my $claim (@{ $results->{claims} }) {
-            my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no values known for this reward';
-            push @verdicts, map { +{ %$_, experiment => $name, title => $claim->{title}, paper => $paper, place => $claim->{_line} } }
-                verdicts($claim->{id}, [ grep { $_->{experiment} eq $experiment->{subject} } @stated ], @checks);
-        }
+        push @verdicts, judge_table($results, $experiment, $table, $tables{$name} || !-d "$results->{home}/../experiments/$name") if defined $table;
     }
     my %home = map { $_->{id} => $_->{experiment} } @{ $results->{claims} };
     my $away = sub { $_[0]{experiment} =~ s/-.*//r ne $home{ $_[0]{claim} } };
@@ -86,23 +129,30 @@ sub check_line {
     return { %$check, %numbers, verdict => $check->{outcome}, dataset => $first && data_set_of($first->{first}), %more };
 }
 
+sub line_of_row {
+    my ($check, %more) = @_;
+    return check_line($check, %more, rules => Repro::Export::RULES, setting => runs_of($check), paper_loss => $check->{own} ? undef : $check->{outcome});
+}
+
 sub lines_of_verdict {
     my ($verdict) = @_;
     my %common = (claim => $verdict->{claim}, experiment => $verdict->{experiment}, rules => Repro::Export::RULES);
     my @checks = grep { $_->{role} ne 'note' } map { @{ $_->{checks} } } @{ $verdict->{cases} };
-    return ((map { check_line($_, %common, setting => join(' against ', grep { length } @$_{qw(runs against)}), paper_loss => $_->{outcome}) } @checks),
+    return ((map { line_of_row($_, %common) } @checks),
         { %common, quantity => 'the whole claim', setting => 'all', dataset => data_set_of($verdict->{first}), control_variate => 'not run',
-            (map { $_ => $verdict->{$_} } qw(n verdict case)), paper_loss => $verdict->{verdict} });
+            (map { $_ => $verdict->{$_} } qw(n verdict case)), paper_loss => $checks[0]{own} ? undef : $verdict->{verdict} });
 }
 
 sub write_verdicts {
     my ($results) = @_;
-    my @lines = map { lines_of_verdict($_) } @{ $results->{verdicts} };
+    my @verdicts = (@{ $results->{verdicts} }, map { @{ $_->{own_verdicts} } } @{ $results->{experiments} });
+    my @lines = map { lines_of_verdict($_) } @verdicts;
     my %judged = map { $_->{claim} => 1 } @lines;
     push @lines, map { +{ claim => $_, quantity => 'the whole claim', setting => 'all', n => 0, map { $_ => 'not run' } qw(verdict paper_loss control_variate) } }
         grep { !$judged{$_} } map { $_->{id} } @{ $results->{claims} };
     for my $experiment (@{ $results->{experiments} }) {
-        for my $check (@{ $experiment->{own_checks} || [] }) {
+        push @lines, map { line_of_row($_, experiment => $experiment->{name}) } @{ $experiment->{without_verdict} };
+        for my $check (@{ $experiment->{own_checks} }) {
             my $setting = $check->{settings}[0];
             push @lines, check_line($check, quantity => $check->{words}, experiment => $experiment->{name},
                 setting => ($setting->{name} eq 'orw' ? '' : "$setting->{name}, ") . "alpha=$setting->{alpha}");
@@ -110,7 +160,7 @@ sub write_verdicts {
     }
     $_->{profile} = $results->{profile} for @lines;
     write_table("$results->{out}/claims.tsv", \@CLAIMS, @lines);
-    return write_table("$results->{out}/verdicts.tsv", \@VERDICTS, @{ $results->{verdicts} });
+    return write_table("$results->{out}/verdicts.tsv", \@VERDICTS, @verdicts);
 }
 
 1;

@@ -6,9 +6,9 @@ package Repro::Measure;
 use strict;
 use warnings;
 use Exporter 'import';
-use List::Util qw(max min sum);
+use List::Util qw(max min sum uniq);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(series is_named is_value takes_two values_of);
+our @EXPORT_OK = qw(series missing_column is_named is_value takes_two values_of);
 
 sub all_of { my ($row, @columns) = @_; my @found = map { number($row->{$_}) } @columns; return (grep { !defined } @found) ? () : @found }
 
@@ -29,6 +29,14 @@ sub is_named { return exists $NAMED{ $_[0] } }
 sub series {
     my ($run, $quantity) = @_;
     return map { ($NAMED{$quantity} ? $NAMED{$quantity}->($_, $run) : number($_->{$quantity}))[0] // undef } @{ $run->{rows} };
+}
+
+# Where no run of these settings has the quantity, a sentence that says so and lists the columns; else nothing.
+sub missing_column {
+    my ($quantity, @settings) = @_;
+    my @columns = uniq sort grep { !/\A_/ } map { keys %{ $_->{first}{rows}[0] } } @settings;
+    return if !@settings || is_named($quantity) || grep { $_ eq $quantity } @columns;
+    return "found no column '$quantity' in the evaluations, expected one of " . join ', ', @columns;
 }
 
 sub minus { my ($x, $y) = @_; return defined $x && defined $y ? $x - $y : undef }

@@ -9,9 +9,10 @@ use Encode ();
 use Exporter 'import';
 use List::Util qw(sum uniq);
 use MIME::Base64 qw(encode_base64);
+use Repro::Figures qw(failures_of);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Table qw(content_of names_in number read_table write_file);
-use Repro::Words qw(labels_of with_interval);
+use Repro::Words qw(labels_of runs_of with_interval);
 our @EXPORT_OK = qw(write_report);
 
 # ---------------------------------------------------------------- markup
@@ -106,16 +107,36 @@ sub check_cells {
     return (with_interval($check), length $check->{test} ? "$check->{test} $check->{bound}" : '', $check->{n}, $check->{outcome} eq '-' ? '' : badge($check->{outcome}));
 }
 
+sub check_table {
+    my ($results, @checks) = @_;
+    my $words = sub { my $known = $results->{quantities}{ $_[0] }; $known ? $known->{words} : $_[0] };
+    return table('numbers', [ 'role', 'quantity', 'value', 'runs', 'the paper', 'here', 'has to be', 'seeds', '' ],
+        map { [ $_->{role}, $words->($_->{quantity}), $_->{value}, runs_of($_), $_->{paper}, check_cells($_) ] } @checks);
+}
+
+sub cases_of {
+    my ($results, $verdict) = @_;
+    return map {
+        (tag('p', badge($_->{verdict}), " $_->{case}: $_->{budget}", $_->{changes} ? "; changed: $_->{changes}" : ''), check_table($results, grep { $_->{n} } @{ $_->{checks} }))
+    } @{ $verdict->{cases} };
+}
+
 sub checks_of {
     my ($results, $verdict) = @_;
-    my $words = sub { my $known = $results->{quantities}{ $_[0] }; $known ? $known->{words} : $_[0] };
-    my @parts = map {
-        (tag('p', badge($_->{verdict}), " $_->{case}: $_->{budget}", $_->{changes} ? "; changed: $_->{changes}" : ''),
-            table('numbers', [ 'role', 'quantity', 'value', 'runs', 'the paper', 'here', 'has to be', 'seeds', '' ],
-                map { [ $_->{role}, $words->($_->{quantity}), $_->{value}, join(' against ', grep { length } @$_{qw(runs against)}), $_->{paper}, check_cells($_) ] }
-                    grep { $_->{n} } @{ $_->{checks} }))
-    } @{ $verdict->{cases} };
-    return tag("div id=\"$verdict->{experiment}-$verdict->{claim}\"", tag('h3', "$verdict->{claim}: $verdict->{title} ($verdict->{model})"), @parts);
+    return tag("div id=\"$verdict->{experiment}-$verdict->{claim}\"", tag('h3', "$verdict->{claim}: $verdict->{title} ($verdict->{model})"), cases_of($results, $verdict));
+}
+
+# What the user has asked of an experiment, by experiment.claims or a table of checks, and the verdicts on the paper do not show.
+sub own_claims {
+    my ($results, $experiment) = @_;
+    my @settings = @{ $experiment->{settings} };
+    my %label;
+    @label{@settings} = labels_of(@settings);
+    my @checks = map { [ $_->{words} . ($_->{n} ? '' : " (no number in a column $_->{quantity})"), $label{ $_->{settings}[0] }, check_cells($_) ] } @{ $experiment->{own_checks} };
+    my @left = @{ $experiment->{without_verdict} };
+    return (@checks ? table('numbers', [ 'claim', 'setting', 'here', 'has to be', 'seeds', '' ], @checks) : (),
+        (map { (tag('h3', "$_->{claim} ", badge($_->{verdict})), tag('p', $_->{here}), cases_of($results, $_)) } @{ $experiment->{own_verdicts} }),
+        map { my $claim = $_; (tag('h3', "$claim: checks without a verdict"), check_table($results, grep { $_->{claim} eq $claim } @left)) } uniq map { $_->{claim} } @left);
 }
 
 sub paper_part {
@@ -150,12 +171,8 @@ sub own_part {
     my ($results, $experiment, @figures) = @_;
     my $page = eval { substr content_of("$results->{out}/$experiment->{name}/page.md"), 0, 1 << 16 } // '';
     my $title = $page =~ s/\A\s*#+ *(.+)// ? $1 : $experiment->{name};
-    my @settings = @{ $experiment->{settings} };
-    my %label;
-    @label{@settings} = labels_of(@settings);
-    my @checks = map { [ $_->{words} . ($_->{n} ? '' : " (no number in a column $_->{quantity})"), $label{ $_->{settings}[0] }, check_cells($_) ] } @{ $experiment->{own_checks} || [] };
-    return (tag('h2', $title), (map { tag('p', $_) } grep { /\S/ } split /\n\s*\n/, $page), @settings ? () : tag('p', 'No run is complete.'),
-        @checks ? table('numbers', [ 'claim', 'setting', 'here', 'has to be', 'seeds', '' ], @checks) : (), hacking_note($experiment),
+    return (tag('h2', $title), (map { tag('p', $_) } grep { /\S/ } split /\n\s*\n/, $page), @{ $experiment->{settings} } ? () : tag('p', 'No run is complete.'),
+        own_claims($results, $experiment), hacking_note($experiment),
         (map { figure($results, $_) } placed('own', @figures)), folded('More figures', map { figure($results, $_) } placed('folded', @figures)));
 }
 
@@ -178,13 +195,15 @@ sub times_part {
 # What a reader has to know before believing the page.
 sub warnings_part {
     my @experiments = @_;
-    my @lines;
+    my (@lines, @missing);
     for my $experiment (@experiments) {
+        push @missing, map { "$experiment->{name}: $_" } @{ $experiment->{warnings} }, failures_of($experiment);
         my @codes = uniq map { ($_->{about}{sources} // 'unknown', ($_->{about}{changes} // '') =~ /\bsources = (\w+), now/g) } map { values %{ $_->{by_seed} } } @{ $experiment->{settings} };
         push @lines, map { "$experiment->{name}: $_" } @{ $experiment->{left_out} }, $experiment->{incomplete} ? "$experiment->{incomplete} runs are not complete" : (),
             @codes > 1 ? 'its runs were made by ' . @codes . ' states of the code (--strict refuses that)' : ();
     }
-    return folded('Not read, left out or mixed: ' . @lines, @lines ? tag('ul', map { tag('li', $_) } @lines) : ());
+    return (@missing ? (tag('p', 'Missing from this report:'), tag('ul', map { tag('li', $_) } @missing)) : (),
+        folded('Not read, left out or mixed: ' . @lines, @lines ? tag('ul', map { tag('li', $_) } @lines) : ()));
 }
 
 sub write_report {
@@ -196,9 +215,10 @@ sub write_report {
     my @own = grep { !$of_paper{ $_->{name} } } @{ $results->{experiments} };
     my @further = map { my @more = placed('own|folded', $of->($_)); @more ? (tag('h2', $_->{name}), map { figure($results, $_) } @more) : () }
         grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
+    my @claimed = map { my @parts = own_claims($results, $_); @parts ? (tag('h2', $_->{name}), @parts) : () } grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
     my $title = %of_paper ? "Reproduction report, profile $results->{profile}" : 'Experiment report';
     my $body = tag('body', tag('h1', $title), warnings_part(@{ $results->{experiments} }), @figures ? () : tag('p', 'Figures were not drawn.'),
-        %of_paper ? paper_part($results, @figures) : (), (map { own_part($results, $_, $of->($_)) } @own), folded('Further figures', @further),
+        %of_paper ? paper_part($results, @figures) : (), @claimed, (map { own_part($results, $_, $of->($_)) } @own), folded('Further figures', @further),
         %of_paper ? folded('How verdicts are made', map { tag('p', $_ =~ s/[*`]//gr) } split /\n(?=- )|\n\n/, content_of("$results->{home}/rules.md")) : (),
         folded('What was run', times_part($results), map { provenance_part($_) } @{ $results->{experiments} }));
     return write_file("$results->{out}/report.html", qq(<!DOCTYPE html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n),

@@ -92,7 +92,7 @@ sub decide {
 # verdicts(CLAIM, STATED, CHECK...): one per model that the claim was run on, from the evaluated checks of an experiment.
 sub verdicts {
     my ($claim, $stated, @all) = @_;
-    my @checks = grep { my $check = $_; grep { $_ eq $claim } split ' ', $check->{claim} } @all;
+    my @checks = grep { my $check = $_; grep { $_ eq $claim } @{ $check->{claims} } } @all;
     my @cases = map { my $case = $_; judge_case($stated, grep { $_->{case} eq $case } @checks) } uniq map { $_->{case} } @checks;
     return map { my $model = $_; +{ %{ decide(grep { $_->{model} eq $model } @cases) }, claim => $claim } } uniq map { $_->{model} } @cases;
 }

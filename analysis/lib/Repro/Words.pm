@@ -8,7 +8,7 @@ use Exporter 'import';
 use List::Util qw(max min uniq);
 use POSIX qw(floor);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(short with_interval grouped labels_of model_of data_set_of for_rows);
+our @EXPORT_OK = qw(short with_interval grouped labels_of model_of data_set_of for_rows runs_of);
 
 sub decimals { my ($x, $digits) = @_; return $x ? max(0, $digits - 1 - floor(log(abs $x) / log 10 + 1e-9)) : 0 }
 sub fixed { my ($x, $places) = @_; return sprintf('%.*f', $places, $x) =~ s/\A-(?=[0.]*\z)//r =~ s/\A-/−/r }
@@ -31,6 +31,8 @@ sub grouped { my ($count) = @_; return scalar reverse(reverse(sprintf '%.0f', $c
 
 # Words about images, where the samples are rows of a table.
 sub for_rows { return $_[0] =~ s/\bthe pixels across samples\b/the standardised columns/r =~ s/\breal images\b/test rows/r }
+
+sub runs_of { my ($check) = @_; return join ' against ', grep { length } @$check{qw(runs against)} }
 
 sub data_set_of {
     my ($run) = @_;
