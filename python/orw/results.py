@@ -126,9 +126,10 @@ def runs(results: str | os.PathLike[str], table: str = "evaluation", keys: Seque
     for run in found:
         values = run.tables.get(table, {})
         if len(values.get("round", ())):
-            counts = {name: values[name].astype("int64") for name in ("round", "update") if name in values}
+            counts: dict[str, NDArray[Any]] = {name: values[name].astype("int64") for name in ("round", "update") if name in values}
             rest = {name: column for name, column in values.items() if name not in counts}
-            frames.append(pd.DataFrame({**describe(run, columns, by_folder), **counts, **rest}))
+            data: dict[str, object] = {**describe(run, columns, by_folder), **counts, **rest}
+            frames.append(pd.DataFrame(data))
     if not frames:
         raise ResultsError(f"{results}: no run has a row of the table {table} yet")
     return pd.concat(frames, ignore_index=True)
