@@ -26,6 +26,7 @@ results in DIR (default results/PROFILE). The report holds the figures, so
   --only NAME      draw the figures of one experiment alone
   --conf FILE      of an experiment of your own: its figures.sh draws, too
   --out DIR        the same as DIR
+  --rules N        judge by this version of the rules, 1 to 5
   --published      draw the published runs of the profile
   --quiet          do not list the figures
 END
@@ -39,13 +40,13 @@ figures() {
     fi
     while [ $# -gt 0 ]; do
         case $1 in
-            --profile | --only | --conf | --out)
+            --profile | --only | --conf | --out | --rules)
                 [ $# -gt 1 ] || die "$1: found no value, expected one (see --help)"
                 set -- "$1=$2" "${@:3}"
                 continue ;;
             --out=*) folders+=("${1#--out=}") ;;
-            --profile=* | --only=* | --conf=* | --published | --quiet | -q) options+=("$1") ;;
-            -*) die "unknown option $1: expected --profile, --only, --conf, --out, --published, --quiet or --help" ;;
+            --profile=* | --only=* | --conf=* | --rules=* | --published | --quiet | -q) options+=("$1") ;;
+            -*) die "unknown option $1: expected --profile, --only, --conf, --out, --rules, --published, --quiet or --help" ;;
             *) folders+=("$1") ;;
         esac
         shift

@@ -45,12 +45,13 @@ shared_files() {
     find data data/models -maxdepth 1 -type f \( -path 'data/models/*' -o -name 'fetch*' -o -name README.md -o -name SHA256SUMS \)
     find experiments -type f ! -name '*.[ch]' ! -name '*.pyc'
     find scripts -maxdepth 1 -type f
+    find analysis -type l
     printf '%s\n' ./*.md CITATION.cff LICENSE pyproject.toml reproduce.sh | grep -v CONTRIBUTING
     [ -e "$share/orw/jobs/site.conf" ] || echo jobs/site.conf # a site's edits outlive an update
 }
 files=$(shared_files)
 rm -rf "$share/orw/results/published" # `verify` accepts nothing there that an earlier version left
-printf '%s\n' "$files" | xargs -d '\n' cp --parents --remove-destination -t "$share/orw"
+printf '%s\n' "$files" | xargs -d '\n' cp -P --parents --remove-destination -t "$share/orw"
 cp tests/install/toy.c "$share/orw/examples"
 chmod -R u=rwX,go=rX "$share/orw" # whatever the umask that the source was fetched under
 # Files with a checksum stay as they are.

@@ -24,8 +24,10 @@ typedef struct orw_member {
     const char *group, *origin; /* "collapse", and where that begins */
     char name[256];             /* in the group: "alpha0.3-seed2" */
     char path[320];             /* "collapse/alpha0.3-seed2" */
+    char alias[320];            /* of a run by request, its folder as a path: "orw/alpha3-seed2"; else empty */
     char keys[2048];            /* what the group sets besides: "orw weight.tau=1000000" */
     bool chosen;                /* by --run */
+    bool by_request;            /* its group runs only where --run names it */
     bool translated;            /* its group stands for sweep.* or also.* */
     orw_variant variant;
 } orw_member;
@@ -37,6 +39,8 @@ bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]);
 /* orw_config_alias of [run.GROUP], run.seeds, run.only and sweep.KEY. */
 orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken);
+/* After all --set: a group with by_request that they have changed counts as requested, and loses that line. */
+void orw_groups_request_changed(orw_config *config);
 /* body(context, run) for every run of every group. ORW_ERR_INPUT for a group that is wrong in itself. */
 orw_status orw_groups_each(const orw_config *config, orw_member_body body, void *context);
 /* The same for those that --run names. */

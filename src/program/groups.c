@@ -57,6 +57,20 @@ orw_status orw_groups_alias(const void *unused, orw_config *config, const char *
     return orw_config_keep(config, line);
 }
 
+void orw_groups_request_changed(orw_config *config) {
+    const orw_config_line *line;
+    for (int i = 0; (line = orw_config_line_at(config, i)); i++) {
+        const orw_config_line *mark = orw_config_line_find(config, line->section, "by_request");
+        if (!mark || !mark->in_file) continue;
+        const char *name = line->section + strlen("run.");
+        const char *alphas = ORW_FORMAT("%s.%s", orw_is_method(name) ? "sweep" : "also", name);
+        if (strcmp(line->origin, "--set") == 0 || (orw_config_has(config, alphas) && *orw_config_raw(config, alphas))) {
+            orw_config_forget(config, ORW_FORMAT("%s", line->section), "by_request");
+            i--; /* the following lines have moved up */
+        }
+    }
+}
+
 /* ---------------------------------------------------------------- a group's lists ------------------------------- */
 
 typedef struct list {
@@ -69,6 +83,7 @@ typedef struct list {
 typedef struct group {
     const orw_config_line *head;
     int count, runs;
+    bool by_request;
     list lists[MOST_KEYS + 3]; /* the method, other keys, seed, alpha: the last one changes fastest */
 } group;
 
@@ -161,6 +176,13 @@ static orw_status add_list(orw_config *scratch, const orw_config_line *line, gro
     return ORW_OK;
 }
 
+static orw_status read_by_request(const orw_config *groups, const char *section, bool *by_request) {
+    const orw_config_line *line = orw_config_line_find(groups, section, "by_request");
+    *by_request = line && strcmp(line->value, "true") == 0;
+    if (!line || orw_is_choice("true|false", line->value)) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: by_request: found '%.60s', expected true or false", line->origin, line->value);
+}
+
 static orw_status read_group(orw_config *groups, const orw_config_line *head, group *found) {
     const orw_config_line *method = orw_config_line_find(groups, head->section, "method"), *line;
     const orw_config_line *seed = orw_config_line_find(groups, head->section, "seed");
@@ -169,10 +191,11 @@ static orw_status read_group(orw_config *groups, const orw_config_line *head, gr
         .name = "seed", .value = orw_config_raw(groups, "sweep.seeds"), .origin = "run.seeds"};
     const orw_config_line zero = {.name = "alpha", .value = "0", .origin = head->origin};
     *found = (group){.head = head, .runs = 1};
+    ORW_CALL(read_by_request(groups, head->section, &found->by_request));
     if (method) ORW_CALL(add_list(groups, method, found));
     for (int i = 0; (line = orw_config_line_at(groups, i)); i++) {
         if (strcmp(line->section, head->section) != 0 || line == head || line == method || line == seed ||
-            line == alpha)
+            line == alpha || strcmp(line->name, "by_request") == 0)
             continue;
         if (found->count > MOST_KEYS)
             return orw_error(ORW_ERR_INPUT, "%s: found more than %d keys in a group, expected fewer", line->origin,
@@ -229,9 +252,10 @@ bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]) {
 static bool is_chosen(const orw_config *config, const orw_member *run) {
     char word[ORW_WANTED];
     for (const char *wanted = orw_groups_wanted(config); orw_groups_next_wanted(&wanted, word);)
-        if (strcmp(word, run->group) == 0 || strcmp(word, run->path) == 0 || strcmp(word, run->variant.name) == 0)
+        if (strcmp(word, run->group) == 0 || strcmp(word, run->path) == 0 || strcmp(word, run->variant.name) == 0 ||
+            strcmp(word, run->alias) == 0)
             return true;
-    return !*orw_groups_wanted(config);
+    return !*orw_groups_wanted(config) && !run->by_request;
 }
 
 /* The group's value of a key, else the configuration's. */
@@ -264,32 +288,62 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
         orw_variant_make(config, label, method, atof(alpha->value), atoi(seed->value), overrides + !*texts[0], made));
     orw_append(run->name, sizeof run->name, "%s", made->name + strlen(made->setting) + 1);
     orw_append(run->path, sizeof run->path, "%s/%s", run->group, run->name);
+    run->by_request = of->by_request;
+    /* An alpha that has moved from [run.orw] to a group by request is still found as orw/alpha3-seed1. */
+    if (run->by_request)
+        orw_append(run->alias, sizeof run->alias, "%s/%s", made->setting, made->name + strlen(made->setting) + 1);
     run->chosen = is_chosen(config, run);
     return orw_dictionary_set(made->override, "run.group", "%s", run->group);
 }
 
-static orw_status each(const orw_config *config, bool all, orw_member_body body, void *context) {
-    ORW_LOCAL(orw_config_destroy) orw_config *groups = NULL;
+typedef struct walk {
+    const orw_config *config;
+    orw_config *groups;
+    bool all; /* also the runs that are not chosen */
+    orw_member_body body;
+    void *context;
+    orw_dictionary *chosen; /* the folders of the ordinary groups' chosen runs */
+    int runs;
+} walk;
+
+/* A run by request gives way to the same run of an ordinary group, which --set may have added. */
+static orw_status visit_run(const walk *self, orw_member *run) {
+    if (run->by_request && orw_dictionary_get(self->chosen, run->variant.name)) run->chosen = false;
+    if (!run->by_request && run->chosen) ORW_CALL(orw_dictionary_set(self->chosen, run->variant.name, "yes"));
+    return self->all || run->chosen ? self->body(self->context, run) : ORW_OK;
+}
+
+static orw_status visit_groups(walk *self, bool by_request) {
     const orw_config_line *head;
-    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
-    ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &groups));
-    ORW_CALL(orw_sweep_translate(config, groups));
-    for (int i = 0, runs = 0; (head = orw_config_line_at(groups, i)); i++) {
+    for (int i = 0; (head = orw_config_line_at(self->groups, i)); i++) {
         group one;
         if (*head->name || !begins_with(head->section, "run.")) continue;
-        ORW_CALL(read_group(groups, head, &one));
-        if ((runs += one.runs) > MOST_RUNS)
+        ORW_CALL(read_group(self->groups, head, &one));
+        if (one.by_request != by_request) continue;
+        if ((self->runs += one.runs) > MOST_RUNS)
             return orw_error(ORW_ERR_INPUT, "%s: with [%s] there are more than %d runs, expected shorter lists",
                              head->origin, head->section, MOST_RUNS);
         for (int number = 0; number < one.runs; number++) {
             orw_member run;
-            orw_status status = make_run(config, &one, number, &run);
-            if (status == ORW_OK && (all || run.chosen)) status = body(context, &run);
+            orw_status status = make_run(self->config, &one, number, &run);
+            if (status == ORW_OK) status = visit_run(self, &run);
             orw_variant_clear(&run.variant);
             ORW_CALL(status);
         }
     }
     return ORW_OK;
+}
+
+static orw_status each(const orw_config *config, bool all, orw_member_body body, void *context) {
+    ORW_LOCAL(orw_config_destroy) orw_config *groups = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *chosen = NULL;
+    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
+    ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &groups));
+    ORW_CALL(orw_sweep_translate(config, groups));
+    ORW_CALL(orw_dictionary_create(&chosen));
+    walk self = {config, groups, all, body, context, chosen, 0};
+    ORW_CALL(visit_groups(&self, false));
+    return visit_groups(&self, true);
 }
 
 orw_status orw_groups_each(const orw_config *config, orw_member_body body, void *context) {

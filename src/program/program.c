@@ -115,6 +115,7 @@ static orw_status configure(orw_program *program, const arguments *found, const 
     if (found->run) ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "only", found->run, "--run", false}));
     ORW_CALL(orw_own_settle(program));
     ORW_CALL(orw_sweep_override(config));
+    orw_groups_request_changed(config);
     return orw_program_choose_stage(program, program->stage);
 }
 
@@ -141,15 +142,17 @@ static void print_help(const orw_program *program, const char *title) {
 /* What a later stage would refuse is refused now: hours may lie between. */
 static orw_status check_early(const orw_program *program) {
     const orw_config *config = program->config;
-    int shards = orw_config_int(config, "parallel.shards"), ranks = orw_comm_size(program->comm);
-    if (shards < ranks && !orw_rewards_are_dealt(config))
-        return orw_error(ORW_ERR_INPUT,
-                         "parallel.shards: found %d, expected at least the number of ranks, %d, or a reward.piece for "
-                         "the others to score",
-                         shards, ranks);
     ORW_CALL(orw_program_check_batches(config, NULL));
     ORW_CALL(orw_selection_check(config, orw_program_stage(program, "finetune")));
     return orw_metrics_check(config);
+}
+
+static void warn_of_idle_ranks(const orw_program *program) {
+    const orw_config *config = program->config;
+    int shards = orw_config_int(config, "parallel.shards"), ranks = orw_comm_size(program->comm);
+    if (shards < ranks && !orw_rewards_are_dealt(config))
+        orw_warn("parallel.shards = %d leaves %d of %d ranks idle; raise it, or set reward.piece to let them score",
+                 shards, ranks - shards, ranks);
 }
 
 /* Nodes of several types in one job: results would have the bits of none. Collective. */
@@ -207,6 +210,7 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_program_take_output(program) : ORW_OK));
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
+    warn_of_idle_ranks(program);
     orw_common = program->config;
     if (found->cost) return orw_cost_print(program, body, orw_selection_work);
     if (found->list) return orw_selection_list(program, body);

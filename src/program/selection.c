@@ -11,6 +11,7 @@ typedef struct census {
     orw_dictionary *names;    /* all that --run may say -> where the group begins */
     orw_dictionary *contents; /* the digest of what each run overrides, and each method -> the same */
     orw_dictionary *labels;   /* of orw_basis_check */
+    int chosen;
 } census;
 
 /* Of what a run overrides, however the values are spelt and in whichever order. */
@@ -37,11 +38,14 @@ static orw_status check_minibatch(const orw_config *config) {
 }
 
 static orw_status check_run(void *context, const orw_member *run) {
-    const census *seen = context;
+    census *seen = context;
     const char *folder = run->variant.name, *digest = ORW_FORMAT("%016llx", digest_of(run->variant.override)), *other;
     ORW_CALL(orw_dictionary_set(seen->contents, orw_config_text(run->variant.config, "run.method"), "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->names, run->group, "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->names, run->path, "%s", run->origin));
+    seen->chosen += run->chosen;
+    if (run->by_request && !run->chosen) return ORW_OK;
+    if (run->by_request) ORW_CALL(orw_dictionary_set(seen->names, run->alias, "%s", run->origin));
     /* A line of --runs may give its run's seed to groups that it does not choose. */
     if (orw_config_is_set(seen->config, "sweep.seeds") && !run->chosen)
         return orw_basis_check(seen->config, run->variant.config, run->origin, seen->labels);
@@ -97,13 +101,17 @@ orw_status orw_selection_check(const orw_config *config, bool needs_runs) {
     ORW_CALL(orw_dictionary_create(&names));
     ORW_CALL(orw_dictionary_create(&contents));
     ORW_CALL(orw_dictionary_create(&labels));
-    ORW_CALL(orw_groups_each(config, check_run, &(census){config, names, contents, labels}));
+    census seen = {config, names, contents, labels, 0};
+    ORW_CALL(orw_groups_each(config, check_run, &seen));
     ORW_CALL(check_unread(config, contents));
     if (needs_runs && orw_config_has(config, "sweep.seeds") && !orw_dictionary_size(names))
         return orw_error(
             ORW_ERR_INPUT,
             "found no run at all; expected a group [run.NAME] with a method and a seed, or --stage rewards");
-    return check_wanted(orw_groups_wanted(config), names);
+    ORW_CALL(check_wanted(orw_groups_wanted(config), names));
+    if (needs_runs && orw_dictionary_size(names) && !seen.chosen)
+        return orw_error(ORW_ERR_INPUT, "found no run at all outside the groups with by_request; expected --run GROUP");
+    return ORW_OK;
 }
 
 /* ---------------------------------------------------------------- made ------------------------------------------ */

@@ -32,15 +32,6 @@ fails "broken.conf:1" "a broken section" "$program" broken.conf
 printf '[solver]\nkind = rk45\n' > kind.conf
 fails "kind.conf:2.*rk45" "a value that is no choice" "$program" kind.conf
 
-if command -v mpirun > /dev/null; then
-    $ORW_MPIRUN -n 3 "$program" "$config" --set parallel.shards=2 --out few > few.out 2> few.err
-    is "$?" 2 "fewer shards than ranks is refused"
-    is "$(grep -c 'orw: error: .*shards.*3' few.err)" 1 "in one line"
-else
-    skip "mpirun is not installed"
-    skip "mpirun is not installed"
-fi
-
 # What a method needs and does not get: one line that says what to set, before any work.
 fails "expected a multiple of 5.*dgpo.group" "a shard that holds no group of five" "$program" "$config" --set sweep.dgpo=0 --set dgpo.group=5 --out needs
 fails "expected a multiple of 64.*dpo.group" "pairs from more samples than there are" "$program" "$config" --set sweep.dpo=0 --set dpo.group=64 --out needs

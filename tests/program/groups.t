@@ -37,6 +37,18 @@ mine --run steps --set run.steps.method=orw --set solver.steps=3 --out whole --q
 is "$("$BUILD/bin/orw" export $runs/orw-steps3-alpha0-seed5/run.h5 evaluation | cut -f 1-7)" \
     "$("$BUILD/bin/orw" export whole/finetune/runs/orw-alpha0-seed5/run.h5 evaluation | cut -f 1-7 | grep . || echo none)" "a group's solver counts from the first evaluation on"
 
+printf '[run]\nseeds = 1\n[run.raft]\nby_request = true\nmethod = raft\n[run.more]\nby_request = true\nmethod = orw\nalpha = 3\n[run.orw]\nmethod = orw\n' > request.conf
+requested() { "$program" request.conf --runs "$@" | sed 's/.*[ =]//' | xargs; }
+is "$(requested)" orw/alpha0-seed1 "groups by request are left out"
+is "$(requested --set sweep.tau=2 --set raft.keep=0.5)" orw/tau2-alpha0-seed1 "also where --set changes all groups"
+is "$(requested --run raft,orw/alpha3-seed1)" "raft/alpha0-seed1 more/alpha3-seed1" "--run names them, and a run also by its method"
+for change in sweep.raft=0 run.raft.alpha=0 run.raft.by_request=false; do
+    is "$(requested --set $change)" "raft/alpha0-seed1 orw/alpha0-seed1" "--set $change asks for the group"
+done
+is "$(requested --set sweep.orw=3 --run orw/alpha3-seed1)" orw/alpha3-seed1 "an ordinary group may have the same run"
+fails "by_request.*--run" "nothing but groups by request" "$program" request.conf --runs --set run.orw.by_request=true
+fails "by_request: found 'maybe'" "neither true nor false" "$program" request.conf --runs --set run.orw.by_request=maybe
+
 refused() { # refused LINES MESSAGE
     printf '%b\n' "$1" > bad.conf
     fails "bad.conf:$2" "$2" "$program" bad.conf --out none

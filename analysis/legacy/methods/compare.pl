@@ -22,7 +22,7 @@ use strict;
 use warnings;
 use FindBin;
 use List::Util qw(max);
-use lib "$FindBin::Bin/../perl";
+use lib "$FindBin::RealBin/../perl";
 use Orw::Cost qw(scores_per_sample training_seconds);
 use Orw::Runs qw(listed_runs provenance_of setting_of);
 use Orw::Tables qw(read_table column interval last_of);

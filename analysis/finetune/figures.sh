@@ -1,0 +1,1 @@
+../legacy/finetune/figures.sh

@@ -1,0 +1,1 @@
+../legacy/methods/compare.pl
