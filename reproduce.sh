@@ -23,6 +23,7 @@ root=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
 . "$root/scripts/log.sh"
 . "$root/scripts/stage-times.sh"
 . "$root/scripts/stage-figures.sh"
+. "$root/scripts/stage-check.sh"
 . "$root/scripts/stage-clean.sh"
 
 me=reproduce.sh again=./reproduce.sh
@@ -65,7 +66,7 @@ Works in the folder of this script: results go there, and a path in --set counts
 Stages (none named: all)
   setup      install what is missing (apt as root or through sudo; elsewhere: list it and stop)
   build      compile the library, the tool and the experiments, into $BUILD (default build)
-  check      setup, then the tests (with CI=true in the environment warnings are errors)
+  check      setup, a Python environment in $BUILD/python, then the tests (with CI=true in the environment warnings are errors)
   all        setup, build, data, run, figures
   clean      remove what was built and drawn; run files stay
 END
@@ -446,18 +447,6 @@ stage_all() {
     stage_run
     stage_figures
     close_log 0
-}
-
-stage_check() {
-    stage_setup
-    if through_orw; then
-        check_data
-        attend TERM "$root/scripts/self-check.sh" "$bin"
-        return
-    fi
-    begin check "$(cores)"
-    attend TERM make --no-print-directory -j "$(cores)" BUILD="$BUILD" CFLAGS_EXTRA="$(compiler_flags)" check
-    finish
 }
 
 stage_verify() {

@@ -3,16 +3,19 @@
 . "$ORW_ROOT/tests/tap.sh"
 
 mkdir -p tree/tests/toy tree/scratch
-cp "$ORW_ROOT/tests/run" "$ORW_ROOT/tests/launch" "$ORW_ROOT/tests/tap.sh" tree/tests
+cp "$ORW_ROOT/tests/run" "$ORW_ROOT/tests/launch" "$ORW_ROOT/tests/tap.sh" "$ORW_ROOT/tests/skipped.awk" tree/tests
 toy() { printf '%s\n' '. "$ORW_ROOT/tests/tap.sh"' "$2" done_testing > "tree/tests/toy/$1.t"; }
-ending_of() { tree/tests/run "$@" 2>&1 | sed '1,/^Result: FAIL/d'; }
+ending_of() { tree/tests/run "$@" 2>&1 | sed '1,/^Skipped:/d'; }
 toy bad 'is 1 2 two; is 3 3 three; echo "# between two that pass"; is 4 4 four; echo "# ahead of five"; is 5 6 five'
 toy good 'echo "# of another test"; is 1 1 one'
 toy long 'is "$(seq 100)" 4 lines'
 toy wide 'like "begin $(seq 200 | xargs) end" other line'
+toy none 'skip_all "no lathe"'
+toy some 'is 1 1 one; skip "no drill"; skip "no drill"'
 
-found=$(tree/tests/run good 2>&1)
-is "$? $(printf '%s\n' "$found" | tail -n 1)" "0 Result: PASS" "tests that pass end with the result"
+found=$(tree/tests/run good none some 2>&1)
+is "$? $(printf '%s\n' "$found" | tail -n 1 | tr -c '0-9' ' ' | xargs)" "0 1 3 2" "tests that pass end with the counts of skipped programs and checks"
+like "$(printf '%s\n' "$found" | sed '1,/^Result: PASS/d' | xargs)" 'none.t.*no lathe.*some.t.*no drill' "after the result and the reasons"
 TMPDIR=scratch tree/tests/run bad > /dev/null 2>&1
 is "$? $(ls tree/scratch)" "1 " "a check that fails gives status 1, and no scratch folder stays"
 is "$(ending_of bad good)" "tests/toy/bad.t: not ok 1 - two
