@@ -9,6 +9,7 @@
 #   run COMMAND...                   $status, $out and $err of a command
 #   fails PATTERN NAME COMMAND...    status 2, nothing on stdout, and on stderr one line that matches the pattern
 #                                    (a driver may have told before what its data are)
+#   flip_bit FILE [OFFSET]           damages a file, whatever byte it has there (default: in its middle)
 #   skip REASON                      one check that cannot be made here
 #   skip_all REASON                  none can: ends the script
 #   needs PROGRAM...                 the same unless all of them are installed
@@ -75,6 +76,11 @@ fails() {
     run "$@"
     [ "$status" -eq 2 ] && [ -z "$out" ] && [ "$(grep -c -v '^data: ' tap.err)" -eq 1 ] && grep -q -e "$tap_pattern" tap.err
     report $? "$tap_name" || tap_show status "$status" stdout "$out" stderr "$err" expected "$tap_pattern"
+}
+
+flip_bit() {
+    perl -e 'open(my $f, "+<:raw", $ARGV[0]) or die "$ARGV[0]: $!\n"; seek($f, $ARGV[1] // (-s $f) / 2, 0);
+        read($f, my $byte, 1) or die "$ARGV[0]: too short\n"; seek($f, -1, 1); print $f $byte ^ "\1"' "$@"
 }
 
 skip() {

@@ -31,7 +31,7 @@ is "$out" "images.idx: IDX file, uint8 [2,5,7]" "an IDX file"
 : > empty
 head -c 300 seed1/run.h5 > short.h5
 cp seed1/run.h5 flipped.h5
-printf 'x' | dd of=flipped.h5 bs=1 seek=1500 conv=notrunc 2> dd.err
+flip_bit flipped.h5 1500
 head -c 100 /dev/zero > zeros.safetensors
 printf 'hello' > text
 fails "empty: is empty" "an empty file" "$orw" info empty

@@ -39,7 +39,7 @@ like "$out" "^$long-two$" "a long name keeps its end"
 mkdir -p bad/short bad/flipped bad/other bad/empty "bad/\$(touch executed)'; system \"touch executed\"" "bad/<b>&" "bad/$(printf 'a\033[31m\nb')" bad/away.replaced-1
 head -c 1500 some/seed1/run.h5 > bad/short/run.h5
 cp some/seed1/run.h5 bad/flipped
-printf x | dd of=bad/flipped/run.h5 bs=1 seek=1500 conv=notrunc 2> dd.err
+flip_bit bad/flipped/run.h5 1500
 cp some/rewarded.h5 bad/other/run.h5
 : > bad/empty/run.h5
 for folder in bad/*touch* "bad/<b>&" bad/a*b bad/away.replaced-1; do cp some/seed1/run.h5 "$folder"; done

@@ -65,6 +65,6 @@ same npy:many.npz:/images npy:images.npy "one array among many"
 refused npy:many.npz "69 files, expected all images in one array" "which are not listed"
 head -c 500 one.npz > cut.npz
 refused npy:cut.npz "cut off" "an archive without its end"
-printf 'zz' | dd of=one.npz bs=1 seek=300 conv=notrunc 2> /dev/null
+flip_bit one.npz 300
 refused npy:one.npz "arr_0.npy: is damaged" "one with other pixels than were saved"
 done_testing

@@ -34,9 +34,6 @@ go_on() {
     # shellcheck disable=SC2086
     run "$program" "$config" $fit --out "$place" "$@"
 }
-damage() {
-    perl -e 'open(my $f, "+<", $ARGV[0]) or die; seek($f, (-s $f) / 2, 0); read($f, my $b, 1); seek($f, -1, 1); print $f $b ^ "\1"' "$1"
-}
 # refused PATTERN NAME: what `run` ran ended with status 2 and one error, and nothing in $place has changed.
 refused() {
     [ "$status" -eq 2 ] && [ "$(grep -c 'orw: error: ' tap.err)" -eq 1 ] && grep -q "orw: error: .*$1" tap.err &&
@@ -87,13 +84,13 @@ is "$status" 143 "a second SIGTERM ends it in the middle of an update"
 
 # ---- damage
 for name in newest both foreign size; do cp -r stoppedUSR1 $name; done
-damage newest/target_image/base/checkpoint.h5
+flip_bit newest/target_image/base/checkpoint.h5
 go_on newest
 is "$status" 0 "with a byte of the newest checkpoint flipped it goes on"
 like "$err" "^warning: .*checkpoint.h5: damaged.*going on from the checkpoint before" "from the one before, with a warning"
 same whole newest "to the same bits"
-damage both/target_image/base/checkpoint.h5
-damage both/target_image/base/checkpoint.previous.h5
+flip_bit both/target_image/base/checkpoint.h5
+flip_bit both/target_image/base/checkpoint.previous.h5
 before=$(state both)
 go_on both
 refused "checkpoint.h5: damaged.*checkpoint.previous.h5: damaged.*move .*base out of the results to have it made again" "with both damaged it refuses to start"
@@ -160,7 +157,7 @@ go_on finished
 refused "base/model.h5: damaged.*move .*base out of the results to have it made again" "a damaged result is not made again in silence"
 
 cp whole/target_image/base/model.h5 finished/target_image/base/model.h5
-damage finished/target_image/base/run.h5
+flip_bit finished/target_image/base/run.h5
 before=$(state finished)
 go_on finished
 refused "base/run.h5: damaged.*move .*base out of the results to have it made again" "nor are tables, which figures are made from"

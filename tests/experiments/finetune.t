@@ -33,9 +33,14 @@ is $? 0 "on two ranks: $(tail -n 1 two.log)"
 "$ORW_ROOT/scripts/same-results.sh" one two > /dev/null
 report $? "the same bits"
 # shellcheck disable=SC2086
-$ORW_MPIRUN -n 1 "$program" "$config" $tiny $own --stage base --out mixed : \
+$ORW_MPIRUN -n 1 env -u ORW_KERNEL -u OPENBLAS_CORETYPE "$program" "$config" $tiny $own --stage base --out mixed : \
     -n 1 env ORW_KERNEL=portable OPENBLAS_CORETYPE=Prescott "$program" "$config" $tiny $own --stage base --out mixed > mixed.log 2>&1
-is "$? $(grep -c '^warning: the ranks have CPUs of several types' mixed.log)" "0 1" "nodes of two types are told of"
+status=$?
+if env -u ORW_KERNEL "$BUILD/bin/orw" --version | grep -q '^ *isa *portable'; then
+    skip "this CPU runs one set of kernels only"
+else
+    is "$status $(grep -c '^warning: the ranks have CPUs of several types' mixed.log)" "0 1" "nodes of two types are told of"
+fi
 
 # ---- more rounds
 one --set finetune.rounds=2 --out more

@@ -21,7 +21,7 @@ settings=$(echo "$settings" | sed "s,init=\([^ ]*\),init=$ORW_ROOT/data/models/\
 # shellcheck disable=SC2086
 latent() { "$program" "$@" $settings; }
 last() { "$orw" export "$1" "$2" | awk -F '\t' -v name="$3" '/^#/ { sub(/^# /, ""); for (i = 1; i <= NF; i++) if ($i == name) c = i; next } { v = $c } END { print v }'; }
-holds() { awk "BEGIN { exit !($1) }"; report $? "$2: $1"; }
+holds() { case $1 in *nan* | *inf*) false ;; *) awk "BEGIN { exit !($1) }" ;; esac; report $? "$2: $1"; }
 same() { is "$("$ORW_ROOT/scripts/same-results.sh" "$1" "$2" | paste -sd ' ' -)" '' "$3"; }
 
 # ---- it learns
@@ -60,7 +60,7 @@ h5diff -q evaluated.h5 "$at/${policy%/*}/samples/final.h5" /images
 report $? "the stored samples are those images"
 "$orw" export-weights alone.h5 alone.safetensors > /dev/null 2>&1 && "$orw" import alone.safetensors back.h5 > /dev/null 2>&1
 is "$(digest back.h5)" "$(digest alone.h5)" "the decoder goes through safetensors and back"
-perl -e 'open(my $f, "+<", $ARGV[0]) or die; seek($f, (-s $f) / 2, 0); read($f, my $b, 1); seek($f, -1, 1); print $f $b ^ "\1"' alone.h5
+flip_bit alone.h5
 fails 'alone.h5' "a policy whose decoder has changed" "$orw" sample alone.h5 no.npy
 fails 'has its own' "another decoder" "$orw" sample back.h5 no.npy --decoder $at/autoencoder/model.h5
 

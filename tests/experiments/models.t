@@ -152,7 +152,8 @@ fails "base.init: tinny.h5: not found: expected it in one of $PWD/given/models, 
 size=$(wc -c < data/models/tiny.h5)
 head -c $((size / 2)) data/models/tiny.h5 > given/models/short.h5
 fails "given/models/short.h5" "a truncated one" "$program" "$smoke" --stage base --set base.init=short --out bad
-{ head -c $((size / 2)) data/models/tiny.h5; printf X; tail -c $((size - size / 2 - 1)) data/models/tiny.h5; } > given/models/changed.h5
+cp data/models/tiny.h5 given/models/changed.h5
+flip_bit given/models/changed.h5
 fails "given/models/changed.h5" "one with a byte changed" "$program" "$smoke" --stage base --set base.init=changed --out bad
 printf '<html>' > given/models/page.h5
 fails "given/models/page.h5" "something else" "$program" "$smoke" --stage base --set base.init=page --out bad

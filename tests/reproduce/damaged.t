@@ -17,9 +17,9 @@ band() { cat out/figures/data/target_image/reward_vs_update-orw-alpha0.tsv; }
 is "$(band | tail -n 1 | cut -f 7)" 3 "its band is of three seeds"
 
 head -c 3000 $runs/orw-alpha0-seed1/run.h5 > cut && cp cut $runs/orw-alpha0-seed1/run.h5
-printf x | dd of=$runs/orw-alpha0.3-seed2/run.h5 bs=1 seek=9000 conv=notrunc 2> dd.err
+flip_bit $runs/orw-alpha0.3-seed2/run.h5 9000
 cp $runs/orw-alpha0.3-seed1/samples/final.h5 $runs/orw-alpha0.3-seed3/run.h5
-printf x | dd of=$runs/orw-alpha0.3-seed1/samples/final.h5 bs=1 seek=3000 conv=notrunc 2>> dd.err
+flip_bit $runs/orw-alpha0.3-seed1/samples/final.h5 3000
 rm $runs/orw-alpha0-seed3/policy.h5
 mkdir -p out/theory/results && cp cut out/theory/results/run.h5
 mkdir "$runs/\$(touch executed)" && cp $runs/orw-alpha0-seed2/run.h5 "$runs/\$(touch executed)"

@@ -18,4 +18,4 @@ needs_python() {
 # python NAME ARGUMENTS...: a part of theirs.py, whose failure is the test's.
 their() { "$python" "$ORW_ROOT/tests/sd3/theirs.py" "$@" > their.out 2> their.err || { tail -n 3 their.err | sed 's/^/# /'; false; }; }
 # near FOUND LIMIT NAME: a difference that "$theirs" printed.
-near() { awk -v found="$1" -v limit="$2" 'BEGIN { exit !(found != "" && found + 0 == found && found <= limit) }'; report $? "$3 ($1)"; }
+near() { awk -v found="$1" -v limit="$2" 'BEGIN { exit !(found ~ /^[0-9]/ && found + 0 == found && found <= limit) }'; report $? "$3 ($1)"; }

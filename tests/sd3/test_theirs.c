@@ -174,7 +174,8 @@ static int prompt(const char *model, const char *table, const char *tensors) {
         const orw_tensor *a = under(network[0], values[0], tape, &row, NULL, NULL, 0);
         const orw_tensor *b = under(network[1], values[1], tape, NULL, &embeds, &pooled, row < 0 ? 0 : row);
         for (size_t i = 0; a && b && i < orw_tensor_count(a); i++)
-            most = fmax(most, fabs((double)a->data[i] - (double)b->data[i]));
+            most =
+                isnan(a->data[i] - b->data[i]) ? INFINITY : fmax(most, fabs((double)a->data[i] - (double)b->data[i]));
         if (!a || !b) most = INFINITY;
     }
     printf("%g\n", most);
@@ -187,15 +188,24 @@ static int prompt(const char *model, const char *table, const char *tensors) {
     return 0;
 }
 
+/* The shell tests rest on this comparison: it must see a wrong number, a wrong sign and a wrong layout. */
+static int check_comparison(void) {
+    const float planes[] = {1, 2, 4, 10}; /* of length 11 */
+    float ours[] = {-1, -4, -2, -10}, *theirs = pixels(&(array){4, {1, 2, 1, 2}, planes});
+    ok(difference(ours, theirs, -1, 4) == 0, "equal velocities do not differ, in PyTorch's layout and sign");
+    ok(fabs(difference(ours, theirs, 1, 4) - 2) < 1e-12, "the wrong sign differs by twice the length");
+    ours[3] += 1;
+    ok(fabs(difference(ours, theirs, -1, 4) - 1.0 / 11) < 1e-12, "a changed number counts relative to the length");
+    free(theirs);
+    return done_testing();
+}
+
 int main(int argc, char **argv) {
     orw_network *network = NULL;
     orw_safetensors *file = NULL;
     float *values = NULL;
     if (argc == 5) return prompt(argv[2], argv[3], argv[4]);
-    if (argc != 4) {
-        ok(true, "nothing to compare");
-        return done_testing();
-    }
+    if (argc != 4) return check_comparison();
     if (orw_model_load(argv[2], &network, &values, NULL) != ORW_OK || orw_safetensors_open(argv[3], &file) != ORW_OK) {
         fprintf(stderr, "%s\n", orw_error_text());
         return 2;

@@ -213,7 +213,8 @@ static void check_every_byte(const char *path, const orw_network *network) {
         orw_safetensors_close(&file);
         bytes[at] = kept;
     }
-    ok(true, "%d files with one changed bit in the header: no crash (%d still mean the same tensors)", tried, opened);
+    ok(opened < tried, "%d files with one changed bit in the header: no crash (%d still mean the same tensors)", tried,
+       opened);
     free(bytes);
     free(values);
 }

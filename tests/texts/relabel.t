@@ -13,7 +13,7 @@ brightness() { # brightness MODEL PROMPT
         "$orw" score --reward brightness --dataset folder:pictures 2> /dev/null | awk '!/^#/ { sum += $2; n++ } END { print sum / n }'
 }
 last() { "$orw" export "$(of "$1" run.h5)" metrics | awk -v name="$2" 'NR == 1 { for (i = 2; i <= NF; i++) if ($i == name) c = i - 1 } END { print $c }'; }
-holds() { awk "BEGIN { exit !($1) }"; }
+holds() { case $1 in *nan* | *inf*) return 1 ;; esac; awk "BEGIN { exit !($1) }"; }
 
 printf 'a white dog\na black cat\na black horse\n' > three.txt
 "$BUILD/bin/finetune" "$ORW_ROOT/tests/tiny-sprites.conf" --stage base --out plain > plain.log 2>&1
@@ -78,15 +78,15 @@ is "$(digest stopped)" "$(digest one || echo none)" "so does a run that goes on 
 
 clip="$tune --set reward=clip --set clip.model=$encoder --set finetune.rounds=2 --set finetune.batch=8 --set finetune.rate=0 --set weight.tau=0"
 run $clip --out clip-all
+is "$status $(grep -c '^warning: finetune.relabel' tap.err)" "0 0" "a reward that reads the prompt gets no warning"
 run $clip --set finetune.relabel=false --out clip-own
 holds "($(last clip-all reward_mean) - $(last clip-own reward_mean))^2 + ($(last clip-all reward_sd) - $(last clip-own reward_sd))^2 < 1e-12"
 report $? "the reward that is logged is that of each sample's own prompt"
 holds "($(last clip-all loss_flow) / $(last clip-own loss_flow) - 1)^2 < 0.05"
 report $? "and the loss a mean over the pairs"
 
-unlike "$(run $clip --out clip-again && echo "$err")" "same under every prompt" "a reward that reads the prompt gets no warning"
 run $clip --set reward.text=frog --out blind
-like "$err" "warning: .*same under every prompt" "one that does not is warned of"
+like "$err" "^warning: finetune.relabel" "a reward that ignores the prompt is warned of"
 
 gaps="$tune --set reward=command:./gaps.py --set finetune.rounds=1 --set evaluate.count=2"
 run $gaps --set finetune.on_nan=skip --out gaps-all
