@@ -5,6 +5,7 @@
 #include <endian.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <math.h>
 #include <poll.h>
 #include <signal.h>
 #include <spawn.h>
@@ -36,6 +37,20 @@ struct orw_child {
     bool interrupted;       /* see orw_child_interrupted */
     bool goes_on, returned; /* the line began before `line`; a carriage return came last */
 };
+
+/* Measures the time in which this process runs. It is read at least every TICK milliseconds, so a much longer gap
+ * means that the job was suspended, and is not counted. Unlike a handler of SIGCONT, this sees a frozen cgroup too. */
+enum { TICK = 50 };
+typedef struct stopwatch {
+    double last, elapsed;
+} stopwatch;
+
+static double read_stopwatch(stopwatch *watch) {
+    const double now = orw_seconds();
+    watch->elapsed += fmin(now - watch->last, 3 * TICK / 1000.0);
+    watch->last = now;
+    return watch->elapsed;
+}
 
 /* ---------------------------------------------------------------- starting -------------------------------------- */
 
@@ -190,9 +205,9 @@ static bool is_gone(orw_child *child) {
 /* Hears its last words until it has ended, for `seconds` at most. */
 static bool has_ended(orw_child *child, double seconds) {
     const struct timespec nap = {.tv_nsec = 5000000};
-    for (const double began = orw_seconds(); !is_gone(child); nanosleep(&nap, NULL)) {
+    for (stopwatch watch = {.last = orw_seconds()}; !is_gone(child); nanosleep(&nap, NULL)) {
         hear(child);
-        if (orw_seconds() - began > seconds) return false;
+        if (read_stopwatch(&watch) > seconds) return false;
     }
     hear(child); /* what it wrote just before; grandchildren may keep the pipe open */
     return true;
@@ -334,22 +349,23 @@ static orw_status too_late(orw_child *child, const exchange *now, double seconds
 }
 
 static orw_status talk(orw_child *child, exchange *now, double seconds) {
-    const double began = orw_seconds();
+    stopwatch watch = {.last = orw_seconds()};
     bool told = false;
-    for (double deadline = began + seconds; now->sent < now->bytes || now->got < now->expected;) {
-        if (child->to_start > 0) deadline = is_starting(child, now) ? began + child->to_start : orw_seconds() + seconds;
+    for (double deadline = seconds; now->sent < now->bytes || now->got < now->expected;) {
+        const double elapsed = read_stopwatch(&watch);
+        if (child->to_start > 0) deadline = is_starting(child, now) ? child->to_start : elapsed + seconds;
         struct pollfd ends[PIPES] = {
             [TO] = {.fd = now->sent < now->bytes ? child->pipe[TO] : -1, .events = POLLOUT},
             [FROM] = {.fd = now->got < now->expected ? child->pipe[FROM] : -1, .events = POLLIN},
             [ERRORS] = {.fd = child->pipe[ERRORS], .events = POLLIN}};
-        const double left = deadline - orw_seconds();
+        const double left = deadline - elapsed;
         const bool gone = is_gone(child); /* then only what is in the pipes counts, whoever else holds them open */
         if (left <= 0) return too_late(child, now, seconds);
-        const int most = child->to_start > 0 ? 10 : 1000; /* milliseconds */
+        const int most = child->to_start > 0 ? 10 : TICK; /* milliseconds */
         const int found = poll(ends, PIPES, gone ? 0 : left * 1000 < most ? (int)(left * 1000) + 1 : most);
         if (found < 0 && errno != EINTR) return orw_error(ORW_ERR_SYSTEM, "%s: poll: %s", child->name, strerror(errno));
         if (found == 0 && gone) return ended_early(child, now);
-        if (found == 0 && !told && orw_signals_asked()) {
+        if (found == 0 && !told && elapsed >= 1 && orw_signals_asked()) {
             orw_warn("asked to stop: waiting for %s, for %.0f s at most; SIGTERM or Ctrl-C, given twice, ends both",
                      child->name, left);
             told = true;
