@@ -17,6 +17,7 @@
 #include <unistd.h>
 
 #include "surroundings.h"
+#include "watchdog.h"
 
 enum { TO, FROM, ERRORS, PIPES }; /* its standard input, output and errors */
 enum { LONGEST_LINE = 600 };      /* an error's text holds it */
@@ -32,6 +33,7 @@ struct orw_child {
     /* Of its errors the line that grows, and the last whole one, or the beginning of one that was too long. */
     char line[LONGEST_LINE + 4], last[LONGEST_LINE + 4];
     size_t length;
+    orw_watchdog watchdog;
     double to_start; /* see orw_child_allow_start; 0 once it has read */
     orw_child_failure why;
     bool interrupted;       /* see orw_child_interrupted */
@@ -89,7 +91,7 @@ static int set_attributes(posix_spawnattr_t *attributes, bool deaf) {
 static int spawn(orw_child *child, char *const *words, const int theirs[PIPES]) {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
-    char **own = orw_reward_environment();
+    char **own = orw_reward_environment(child->watchdog.scratch);
     int failed = own ? posix_spawn_file_actions_init(&actions) : ENOMEM;
     if (failed) {
         free(own);
@@ -126,11 +128,13 @@ orw_status orw_child_start(const char *name, char *const *words, orw_child **chi
         theirs[p] = ends[p == TO ? 0 : 1];
         if (!failed && fcntl(made->pipe[p], F_SETFL, O_NONBLOCK) != 0) failed = errno;
     }
+    if (!failed) failed = orw_watchdog_start(&made->watchdog);
     const orw_binding binding = orw_binding_loosen();
     if (!failed) failed = spawn(made, words, theirs);
     orw_binding_restore(&binding);
     for (int p = 0; p < PIPES; p++) close_end(&theirs[p]);
     if (!failed) {
+        orw_watchdog_attach(&made->watchdog, made->pid);
         orw_signals_take_along(made->pid, true);
         return ORW_OK;
     }
@@ -199,6 +203,7 @@ static bool is_gone(orw_child *child) {
         }
         child->pid = 0;
     }
+    if (child->pid == 0) orw_watchdog_finish(&child->watchdog, false);
     return child->pid == 0;
 }
 
@@ -215,7 +220,8 @@ static bool has_ended(orw_child *child, double seconds) {
 
 static void kill_now(orw_child *child) {
     if (child->pid <= 0) return;
-    kill(-child->pid, SIGKILL); /* and what it has started itself */
+    orw_watchdog_finish(&child->watchdog, true);
+    kill(-child->pid, SIGKILL); /* in case somebody has killed the watchdog */
     kill(child->pid, SIGKILL);
     has_ended(child, patience);
 }
@@ -253,6 +259,7 @@ void orw_child_end(orw_child **child) {
     close_end(&c->pipe[TO]);
     if (alive && has_ended(c, patience)) tell_of_rest(c);
     if (c->pid > 0) kill_now(c);
+    orw_watchdog_finish(&c->watchdog, false);
     for (int p = 0; p < PIPES; p++) close_end(&c->pipe[p]);
     free(c);
     *child = NULL;

@@ -25,17 +25,20 @@ static int number_in(const char *const *names) {
  * program itself is none of ours. Nor is it told LOCAL_RANK, on which PyTorch's libraries look for their peers. Python
  * holds back what is printed to a pipe until there is a lot of it: what does not belong among the answers is to be seen
  * at the first trial, not after hours. */
-char **orw_reward_environment(void) {
-    enum { TEXT = 32, ADDED = 3 };
-    const char *const *dropped =
-        LIST("PMIX_", "PMI_", "OMPI_COMM_WORLD_", "OMPI_MCA_ess", "OMPI_MCA_orte_", "ORW_RANK=", "ORW_LOCAL_RANK=");
+char **orw_reward_environment(const char *scratch) {
+    enum { TEXT = 32, ADDED = 4 };
+    const char *const *dropped = LIST(
+        "PMIX_", "PMI_", "OMPI_COMM_WORLD_", "OMPI_WORLD_", "OMPI_UNIVERSE_SIZE=", "OMPI_APP_CTX_",
+        "OMPI_NUM_APP_CTX=", "OMPI_FIRST_RANKS=", "OMPI_COMMAND=", "OMPI_ARGV=", "OMPI_FILE_LOCATION=", "OMPI_MCA_ess",
+        "OMPI_MCA_orte_", "OMPI_MCA_initial_wdir=", "OMPI_MCA_num_procs=", "PRTE_LAUNCHED=", "HYDI_CONTROL_FD=",
+        "ORW_RANK=", "ORW_LOCAL_RANK=", "ORW_SCRATCH=");
     /* mpirun before SLURM, which may have started mpirun's daemon; runs side by side are told by who starts them. */
     const int rank = number_in(LIST("OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK", "SLURM_PROCID"));
     const int local = number_in(LIST("OMPI_COMM_WORLD_LOCAL_RANK", "MPI_LOCALRANKID", "MV2_COMM_WORLD_LOCAL_RANK",
                                      "PALS_LOCAL_RANKID", "ORW_LOCAL_RANK", "SLURM_LOCALID"));
     size_t count = 0, kept = 0;
     while (environ[count]) count++;
-    char **own = malloc((count + ADDED + 1) * sizeof *own + ADDED * TEXT);
+    char **own = malloc((count + ADDED + 1) * sizeof *own + ADDED * TEXT + strlen(scratch));
     if (!own) return NULL;
     char *texts = (char *)(own + count + ADDED + 1);
     for (size_t i = 0; i < count; i++)
@@ -43,6 +46,7 @@ char **orw_reward_environment(void) {
     snprintf(own[kept++] = texts, TEXT, "ORW_RANK=%d", rank);
     snprintf(own[kept++] = texts + TEXT, TEXT, "ORW_LOCAL_RANK=%d", local);
     if (!getenv("PYTHONUNBUFFERED")) own[kept++] = strcpy(texts + 2 * TEXT, "PYTHONUNBUFFERED=1");
+    if (*scratch) snprintf(own[kept++] = texts + 3 * TEXT, TEXT + strlen(scratch), "ORW_SCRATCH=%s", scratch);
     own[kept] = NULL;
     return own;
 }

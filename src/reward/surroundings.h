@@ -5,8 +5,9 @@
 #include <sched.h>
 #include <stdbool.h>
 
-/* The environment of a reward's program, with ORW_RANK and ORW_LOCAL_RANK. One block for free(); NULL: no memory. */
-char **orw_reward_environment(void);
+/* The environment of a reward's program, with ORW_RANK, ORW_LOCAL_RANK and, unless `scratch` is empty, ORW_SCRATCH.
+ * One block for free(); NULL: no memory. */
+char **orw_reward_environment(const char *scratch);
 
 /* mpirun binds a rank to one core, and whatever the rank starts inherits that. Between these two calls this thread may
  * use all of its launcher's cores, if the ranks leave some idle or OMP_NUM_THREADS asks for more than the rank has. */
