@@ -4,13 +4,16 @@ The programs carry this file and hand it to the interpreter, so it imports nothi
 """
 from __future__ import annotations
 
+import contextlib
 import importlib.machinery
 import importlib.util
 import inspect
 import os
+import re
 import struct
 import sys
 import traceback
+from types import ModuleType
 from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Iterator, Sequence
 
 if TYPE_CHECKING:
@@ -20,6 +23,12 @@ if TYPE_CHECKING:
 HEADER = struct.Struct("<4s6I2fI")
 # In place of a count, before a text of TEXT bytes: nothing can be scored; this request cannot (src/reward/child.c).
 REFUSED, RAISED, TEXT = b"ORWE", b"ORWX", 512
+# What the workers of a process pool import in place of a file that they could not import themselves.
+STUB = """\
+__file__ = {path!a}
+__import__("__main__").__getattr__ = lambda name: getattr(object() if name.startswith("__") else __import__(__name__), name)
+exec(compile(__import__("pathlib").Path(__file__).read_bytes(), __file__, "exec"))
+"""
 
 
 class Refusal(Exception):
@@ -40,15 +49,58 @@ def show(error: BaseException) -> None:
     traceback.print_exception(type(error), error, trace)
 
 
-def load(path: str, name: str) -> Callable[..., object]:
-    """Runs the file as a module, with its folder first in the search path, and returns its function."""
+def advice(error: BaseException, shape: Sequence[int] = ()) -> str:
+    """What to do about a common mistake, to follow the error's description. `shape` is that of the function's argument."""
+    if isinstance(error, AttributeError) and "'__main__'" in str(error):
+        return "; expected the classes and functions of a pickle to be defined or imported in this file before it is loaded"
+    if shape and (isinstance(error, (IndexError, TypeError)) or "to unpack" in str(error)):
+        return f"; {batch_advice(shape)}"
+    return ""
+
+
+def batch_advice(shape: Sequence[int]) -> str:
+    return f"its argument is a batch of shape {shape}, so a function of one sample needs a loop: [f(x) for x in samples]"
+
+
+class MainModule(ModuleType):
+    """Takes the place of __main__, where a pickle that a script or notebook wrote looks for its classes."""
+
+    def __init__(self, module: ModuleType) -> None:
+        super().__init__("__main__")
+        self.__module = module
+        self.was_used = False
+
+    def __getattr__(self, name: str) -> Any:
+        # With a __file__, multiprocessing would run the file a second time in each worker.
+        if name.startswith("__") or not hasattr(self.__module, name):
+            raise AttributeError(f"module '__main__' has no attribute '{name}'")
+        self.was_used = True
+        return getattr(self.__module, name)
+
+
+def write_stub(name: str, path: str, position: int) -> None:
+    """Lets processes that inherit sys.path import the file as `name`. The stub's folder gets this position in sys.path."""
+    with contextlib.suppress(KeyError, OSError):  # an interpreter in a container may not see the scratch folder
+        folder = os.path.join(os.environ["ORW_SCRATCH"], ".modules")
+        os.mkdir(folder)
+        with open(os.path.join(folder, name + ".py"), "w") as file:
+            file.write(STUB.format(path=path))
+        sys.path.insert(position, folder)
+
+
+def import_file(path: str) -> ModuleType:
+    """Runs the file as a module, with its folder first in the search path."""
     stem = os.path.splitext(os.path.basename(path))[0]
-    if stem in sys.modules or not stem.isidentifier():
+    if stem in sys.modules or "." in stem:
         stem = "orw_reward"
+    if os.path.basename(os.path.realpath(path)) != stem + ".py":
+        write_stub(stem, path, len(sys.path))
     loader = importlib.machinery.SourceFileLoader(stem, path)
     spec = importlib.util.spec_from_file_location(stem, path, loader=loader)
     assert spec
     module = sys.modules[stem] = importlib.util.module_from_spec(spec)
+    sys.modules["orw_reward"] = module  # stored pickles may know it by this name
+    script = sys.modules["__main__"] = MainModule(module)
     sys.path.insert(0, os.path.dirname(os.path.realpath(path)))
     sys.argv = [path]
     try:
@@ -56,11 +108,19 @@ def load(path: str, name: str) -> Callable[..., object]:
         exec(compile(loader.get_data(path), path, "exec", dont_inherit=True), vars(module))
     except (Exception, SystemExit) as error:
         show(error)
-        raise Refusal(f"{describe(error, path)}; expected a file that {sys.executable} can import") from None
+        raise Refusal(describe(error, path) + (advice(error) or f"; expected a file that {sys.executable} can import")) from None
+    if script.was_used:
+        write_stub(stem, path, 0)
+    return module
+
+
+def load(path: str, name: str) -> Callable[..., object]:
+    """The file's function of this name."""
+    module = import_file(path)
     function: object = getattr(module, name, None)
     if callable(function):
         return function
-    own = [key for key, value in vars(module).items() if inspect.isfunction(value) and value.__module__ == stem]
+    own = [key for key, value in vars(module).items() if inspect.isfunction(value) and value.__module__ == module.__name__]
     raise Refusal(f"found no function '{name}'; expected it" + (f", or FILE.py:FUNCTION with one of {', '.join(own)}" if own else ""))
 
 
@@ -81,6 +141,14 @@ def takes_captions(function: Callable[..., object], name: str, captioned: bool) 
     return wanted
 
 
+def lacks_return(function: Callable[..., object]) -> bool:
+    """Tells a forgotten `return` from a None that stands for a failed sample."""
+    try:
+        return not re.search(r"\b(return|lambda)\b", inspect.getsource(function))
+    except (OSError, TypeError):
+        return False
+
+
 def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
     """One float32 per sample from a list, array, tensor or series. None and masked entries become NaN."""
     import numpy as np
@@ -88,13 +156,24 @@ def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
     def plain(value: Any) -> Any:
         return value.detach().cpu().double().numpy() if hasattr(value, "detach") else np.nan if value is None else value
 
+    def scalar(value: Any) -> Any:
+        """One sample's score, out of any list or array that holds nothing else."""
+        value = plain(value)
+        if isinstance(value, (list, tuple)):
+            return scalar(value[0]) if len(value) == 1 else value
+        if isinstance(value, (float, np.generic)):
+            return value
+        if getattr(value, "size", None) == 1:
+            return np.nan if np.ma.is_masked(value) else plain(np.asarray(value).item())
+        return np.nan if value is getattr(sys.modules.get("pandas"), "NA", None) else value
+
     def refusal(what: str) -> Refusal:
         return Refusal(f"{name} returned {what} for {count} sample{'s' * (count != 1)}, expected one number each")
 
     if found is None:
         raise refusal("None")
-    if isinstance(found, (list, tuple)) or getattr(found, "dtype", None) == object and np.ndim(found) == 1:
-        found = [plain(value) for value in found]
+    if isinstance(found, (list, tuple)) or getattr(found, "dtype", None) == object and np.ndim(found) > 0:
+        found = [scalar(value) for value in found]
     try:
         scores = np.asanyarray(plain(found))
     except ValueError:
@@ -123,15 +202,15 @@ def requests(source: BinaryIO) -> Iterator[tuple[NDArray[float32], list[str]]]:
         yield samples.reshape((count, channels) if height == width == 1 else (count, height, width, channels)), captions
 
 
-def warn_of_imports(path: str, listed: Sequence[str]) -> None:
-    """Names the user's own modules that are no part of the run's identity."""
-    folder = os.path.dirname(os.path.realpath(path))
-    known = {os.path.realpath(file) for file in (path, *listed)}
+def warn_of_imports(path: str, listed: Sequence[str], start: str) -> None:
+    """Names the user's own modules that are no part of the run's identity. Paths are relative to `start`."""
+    folder = os.path.dirname(os.path.realpath(os.path.join(start, path)))
+    known = {os.path.realpath(os.path.join(start, file)) for file in (path, *listed)}
     for name, module in list(sys.modules.items()):
         file = vars(module).get("__file__") if inspect.ismodule(module) else None
         top = os.path.join(folder, name.partition(".")[0])
         if file and (file == top + ".py" or file.startswith(top + os.sep)) and os.path.realpath(file) not in known:
-            print(f"warning: a change to {os.path.relpath(file)}, which it imports, would go unnoticed; expected it in reward.files")
+            print(f"warning: a change to {os.path.relpath(file, start)}, which it imports, would go unnoticed; expected it in reward.files")
 
 
 def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: str, flags: Sequence[str]) -> None:
@@ -144,6 +223,7 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
     captioned = takes_captions(function, name, "captions" in flags)
     answer(struct.pack("<I", 0))
     shown = set()
+    trial, warned = "trial" in flags, False
     for samples, captions in requests(source):
         count = len(samples)
         try:
@@ -152,18 +232,29 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
                 found = list(found)
         except (Exception, SystemExit) as error:
             # A simulator may well reject the samples of a trial, but these errors are not theirs.
-            mistake = "trial" in flags and isinstance(error, (NameError, ImportError))
+            mistake = trial and isinstance(error, (NameError, ImportError))
+            hint = advice(error, samples.shape if trial else ())
             place = type(error), *((frame.f_code, line) for frame, line in traceback.walk_tb(error.__traceback__))
             if place not in shown and (mistake or "quiet" not in flags):
                 shown.add(place)
                 show(error)
-            answer(message(REFUSED if mistake else RAISED, f"{name} raised {describe(error, path)}"))
-        else:
-            # The trial tells a forgotten `return` from a call that failed.
-            if "trial" not in flags and (found is None or isinstance(found, float) and found != found and count > 1):
-                answer(message(RAISED, f"{name} returned {found} for {count} sample{'s' * (count != 1)}, expected one number each"))
-                continue
-            answer(struct.pack("<I", count) + as_scores(found, count, name).tobytes())
+                if hint:  # under finetune.on_nan the answer's text is not shown
+                    print(f"{name} failed{hint}")
+            answer(message(REFUSED if mistake else RAISED, f"{name} raised {describe(error, path)}{hint}"))
+            continue
+        failed = found is None or isinstance(found, float) and found != found and count > 1
+        if failed and not (trial and lacks_return(function)):
+            answer(message(RAISED, f"{name} returned {found} for {count} sample{'s' * (count != 1)}, expected one number each"))
+            continue
+        try:
+            scores = as_scores(found, count, name)
+        except Refusal as refusal:
+            raise Refusal(f"{refusal}; {batch_advice(samples.shape)}") if trial and found is not None else refusal
+        # A function that takes the batch for one sample reads the wrong axes, and may still return a number.
+        if trial and scores.ndim == 0 and not warned:
+            warned = True
+            print(f"warning: {name} returned a scalar, expected a list or array; {batch_advice(samples.shape)}")
+        answer(struct.pack("<I", count) + scores.tobytes())
 
 
 def message(kind: bytes, text: str) -> bytes:
@@ -183,13 +274,14 @@ def main(path: str, name: str, flags: str, *listed: str) -> None:
         sink.write(data)
         sink.flush()
 
+    start = os.getcwd()  # the reward may change into its scratch folder
     try:
         serve(source, answer, os.path.abspath(path), name, flags.split(","))
     except Refusal as refusal:
         answer(message(REFUSED, str(refusal)))
     else:
         if "trial" in flags:
-            warn_of_imports(path, listed)
+            warn_of_imports(path, listed, start)
 
 
 if __name__ == "__main__":

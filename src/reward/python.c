@@ -65,11 +65,8 @@ static int listed_files(const orw_config *config, int i, char path[ORW_PATH]) {
     return orw_config_has(config, "reward.files") ? orw_config_words(config, "reward.files", i, path, ORW_PATH) : 0;
 }
 
-/* Both samples go into one call, where a wrong count shows, with the time of two. Returns whether failures are kept
- * quiet: those on made-up samples say little. */
+/* Returns whether failures are kept quiet: those on made-up samples say little. */
 static bool prepare_trial(orw_worker *me) {
-    if (me->piece == 1) me->timeout *= 2;
-    me->piece = 0;
     me->tolerant |= orw_trial_may_fail(me->host);
     const bool quiet = me->tolerant && (me->host->height * me->host->width > 1 || orw_trial_may_fail(me->host));
     if (quiet) me->told = ~0U;

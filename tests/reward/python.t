@@ -26,13 +26,18 @@ def words(x, captions):
     return (helper.TWO for _ in x)
 def kinds(x, calls=[]):
     calls.append(1)
-    return [x[:, 0, 0, :1] * 0 + 1, [None], np.ma.masked_all(1), 4.0, (True,)][len(calls) - 1] if len(x) == 1 else [0, 0]
+    return [x[:, 0, 0, :1] * 0 + 1, [None], np.ma.masked_all(1), 4.0, (True,)][len(calls) - 1]
 def total(x): return x.sum()
+def first(x):
+    (span, chord), = x
+    return None if span < 2500 else span * chord
+def unbatched(x):
+    span, chord = x
+def forgetful(x): x.sum()
 def typo(x): return nmupy
 def picky(x): return [1 / float(row[0]) * 0 for row in x]
 def area(x):
     print("shape", x.shape, x.dtype)
-    time.sleep(1.6 * (len(x) - 1))
     return x[:, 0] * x[:, 1]
 def flaky(x):
     """What a sample does follows from its rank by brightness."""
@@ -57,8 +62,8 @@ like "$err" "^$f: from a program$" "what it prints, or a program that it starts,
 like "$err" "warning: a change to my folder/helper.py, which it imports, would go unnoticed" "a module beside it is named"
 python3 -I -c "import numpy; numpy.save('means.npy', sorted([$(column 4 | tr ' ' ,)])); numpy.save('plain.npy', numpy.arange(250, dtype='u1').reshape(10, 5, 5, 1))"
 { echo span,chord; seq 30 | awk '{ print 1000 * $1 ",0.5" }'; } > wings.csv
-run "$BUILD/bin/orw" score --dataset table:wings.csv --count 2 --reward "$f:area" --set 'reward.files="my folder/helper.py"' --set reward.timeout=1.5
-is "$status $(column 2)" "0 500 1000" "rows of a table have its units; the trial has the time of its two rows"
+run "$BUILD/bin/orw" score --dataset table:wings.csv --count 2 --reward "$f:area" --set 'reward.files="my folder/helper.py"'
+is "$status $(column 2)" "0 500 1000" "rows of a table have its units"
 like "$err" "shape (1, 2) float32" "they come as [N, D], by default one at a time"
 unlike "$err" "unnoticed" "a module that is listed is not named"
 run score "python:'my folder/f.py':words + $f:kinds" --set "python.interpreter=env $(command -v python3)"
@@ -66,6 +71,36 @@ like "$err" "captions \['[a-z ][a-z ]*'\]" "captions come where they are asked f
 is "$(head -n 1 tap.out | cut -f 3-) $(column 3) $(column 4)" "part_words	part_kinds 2 2 2 2 2 1 nan nan 4 1" "generators, columns, None, masks, scalars and truth"
 run score "$f:picky" --set data.size=1
 is "$status $(grep -c Error tap.err)" "0 0" "a trial on zeros, in place of rows, may be rejected"
+
+rows() { run "$BUILD/bin/orw" score --dataset table:wings.csv --count 3 --reward "$@"; }
+rows "$f:first" --set finetune.on_nan=worst
+is "$status $(column 2) $(grep -c Error tap.err)" "0 nan nan 1500 0" "the trial keeps to reward.piece, and its rows may fail"
+rows "$f:total"
+like "$status $(grep scalar tap.err)" "^0 .*warning: .*(1, 2)" "a scalar is taken, with a warning that names the batch's shape"
+rows "$f:unbatched"
+like "$status $(tail -n 1 tap.err)" "^2 .*(1, 2).* loop" "a function of one row is told to loop"
+
+# ---- process pools and pickles
+cat > pool-1.py << 'END'
+import concurrent.futures, multiprocessing, os, pickle
+class Model:
+    factor = 2
+model = Model()
+os.chdir(os.environ["ORW_SCRATCH"])
+def one(span): return model.factor * span
+def reward(x):
+    with concurrent.futures.ProcessPoolExecutor(1, multiprocessing.get_context("spawn")) as pool:
+        return list(pool.map(one, x[:, 0].tolist()))
+END
+cp pool-1.py pool.v2.py
+sed 's/= Model()/= pickle.loads(b"c__main__\\nModel\\n)R.")/' pool-1.py > pickled.py
+for file in pool-1.py pool.v2.py pickled.py; do
+    rows "python:$file" --set reward.piece=3
+    is "$status $(column 2) $err" "0 2000 4000 6000 " "the workers of a pool can import $file"
+done
+sed -i 's/^class Model/class Other/' pickled.py
+rows python:pickled.py
+like "$status $(tail -n 1 tap.err)" "^2 .*'Model'.* a pickle" "a pickle's missing class is explained"
 
 # ---- failures of single samples
 run score "$f:flaky" --set finetune.on_nan=worst --set reward.timeout=1 --set reward.piece=2
@@ -92,7 +127,8 @@ like "$status $(tail -n 1 tap.err)" "^2 .*SyntaxError.*line 1" "so is a file tha
 
 # ---- one line
 sed -i '/^print("loaded")/d; /^import helper/d' 'my folder/f.py'
-fails "total returned 1 number for 2 samples, expected one number each" "a wrong count" score "$f:total" --set finetune.on_nan=worst
+fails "total returned 1 number for 2 samples, expected one number each.* loop" "a wrong count" score "$f:total" --set finetune.on_nan=worst --set reward.piece=2
+fails "forgetful returned None" "a forgotten return" score "$f:forgetful" --set finetune.on_nan=worst
 fails "found no function 'score'; .* one of reward, words," "no such function" score "$f:score"
 fails "words asks for captions, and there are none" "no captions" "$BUILD/bin/orw" score --dataset npy:plain.npy --reward "$f:words"
 fails "'none.py': No such file" "no file" score python:none.py
