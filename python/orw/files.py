@@ -47,14 +47,24 @@ def text(value: object) -> str:
     return value.decode(errors="replace") if isinstance(value, bytes) else str(value)
 
 
+def class_names(file: h5py.File) -> list[str]:
+    """The names of a samples file's classes, by number; empty if it has none."""
+    if "rows" in file and (names := json.loads(text(file["rows"].attrs["columns"])).get("classes")):
+        return list(names)
+    listed = text(file["provenance"].attrs.get("data.classes", "")) if "provenance" in file else ""
+    return listed.split("|") if listed and ", sha256 " not in listed else []  # a digest stands for a very long list
+
+
 def samples(path: str | os.PathLike[str]) -> dict[str, NDArray[Any]]:
     """The arrays of a samples file by name, a row per sample. A run's folder stands for its final samples.
 
-    Samples of a table are "rows", in its units; "columns" has their names.
+    Samples of a table are "rows", in its units; "columns" has their names. Where classes have names, "class_name" has each sample's.
     """
     source = Path(path).expanduser()
     with open_sealed(source / "samples" / "final.h5" if source.is_dir() else source, "samples") as file:
         arrays = {name: item[()] for name, item in file.items() if isinstance(item, h5py.Dataset)}
         if "rows" in arrays:
             arrays["columns"] = np.array(json.loads(text(file["rows"].attrs["columns"]))["names"])
+        if "class" in arrays and (names := class_names(file)):
+            arrays["class_name"] = np.array([names[int(number)] if 0 <= number < len(names) else "" for number in arrays["class"]])
     return arrays

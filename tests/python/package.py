@@ -8,10 +8,13 @@ import unittest
 from pathlib import Path
 from unittest import mock
 
+import h5py
 import numpy as np
 import orw
-from orw import adapter
+import pandas as pd
+from orw import adapter, files
 from orw.__main__ import main
+from tensorboard.backend.event_processing import plugin_event_accumulator
 from tensorboard.backend.event_processing.event_multiplexer import EventMultiplexer
 
 NAME = "orw-tau4-alpha0.5-seed1"
@@ -49,6 +52,24 @@ class Package(unittest.TestCase):
         found = orw.samples("wings/finetune/runs/orw-alpha0-seed1")
         self.assertEqual(found["columns"].tolist(), ["span", 'Höhe "m"'])
         np.testing.assert_array_equal(found["rows"][:, 0], 1024 * found["reward"])
+
+    def test_class_names(self):
+        found = orw.samples("wings/finetune/runs/orw-alpha0-seed1")
+        self.assertEqual(set(zip(found["class"], found["class_name"])), {(0, "ash|elm"), (1, "oak")})
+        self.assertNotIn("class_name", orw.samples(RUN))
+        with h5py.File(io.BytesIO(), "w") as images:
+            for listed, names in ("cat|dog", ["cat", "dog"]), ("9000, sha256 ab", []):
+                images.require_group("provenance").attrs["data.classes"] = listed
+                self.assertEqual(files.class_names(images), names)
+
+    def test_an_open_tensorboard_follows_later_exports(self):
+        Path("live/runs/one").mkdir(parents=True)
+        board = plugin_event_accumulator.EventAccumulator("live-logs/live/one")
+        for source in RUN.with_name("base"), RUN, RUN.with_name("base"):
+            shutil.copy(source / "run.h5", "live/runs/one")
+            orw.write_tensorboard("live", "live-logs")
+            points = board.Reload().Tensors("evaluation/reward_mean")
+            self.assertEqual([point.step for point in points], orw.runs(source)["update"].tolist())
 
     def test_tensorboard_opens_the_logs(self):
         for _ in range(2):
@@ -92,6 +113,11 @@ class Adapter(unittest.TestCase):
         for words, found in [("None", None), ("a list of text", ["1", "2"]), ("3 numbers", [1, 2, 3]), ("an array of shape (1, 2)", np.ones((1, 2))),
                              ("a list of complex numbers", [1j, 2]), ("a dict", {0: 1, 1: 2})]:
             self.assertRaisesRegex(adapter.Refusal, re.escape(f"f returned {words} for 2 samples"), adapter.as_scores, found, 2, "f")
+
+    def test_failures_among_arrays(self):
+        found = [np.array([1]), np.nan, [[2.0]], None, [None], pd.Series([3], index=[9]), pd.NA, np.ma.masked, np.ma.masked_all(1), np.float32(4)]
+        np.testing.assert_array_equal(adapter.as_scores(found, 10, "f"), np.array([1, None, 2, None, None, 3, None, None, None, 4], float))
+        self.assertRaises(adapter.Refusal, adapter.as_scores, [np.ones(2), np.nan], 2, "f")
 
     def test_other_arguments(self):
         self.assertRaisesRegex(adapter.Refusal, re.escape("found f(x, y), expected f(samples)"), adapter.takes_captions, lambda x, y: 0, "f", False)

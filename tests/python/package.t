@@ -10,10 +10,10 @@ train() { "$BUILD/bin/finetune" "$ORW_ROOT/tests/released/1/tiny.conf" --out res
 train --set sweep.tau=1,2.5 --set pretrain.updates=1
 train --set sweep.tau=1,4 --set pretrain.updates=2 # replaces one run, and leaves one of the earlier base model
 for table in evaluation metrics; do "$BUILD/bin/orw" export results/finetune/runs/orw-tau4-alpha0.5-seed1/run.h5 $table > $table.tsv; done
-{ echo 'span,Höhe "m"'; seq 30 | awk '{ print 1000 * $1 "," $1 % 7 }'; } > wings.csv
+{ echo 'span,Höhe "m",wood'; seq 30 | awk '{ print 1000 * $1 "," $1 % 7 "," ($1 % 2 ? "oak" : "ash|elm") }'; } > wings.csv
 echo 'def reward(x): return x[:, 0] / 1024' > span.py
 printf '%s\n' 'reward = python:span.py' 'data.set = table:wings.csv' 'model.mlp_width = 8' 'pretrain.updates = 1' 'solver.steps = 1' 'finetune.rounds = 1' \
-    'evaluate.count = 8' '[run.orw]' 'method = orw' 'seed = 1' > wings.conf
+    'data.class = wood' 'evaluate.count = 8' '[run.orw]' 'method = orw' 'seed = 1' > wings.conf
 "$BUILD/bin/orw" run wings.conf --out wings 2> log
 # The source, which may be newer than what is installed.
 PYTHONPATH=$ORW_ROOT/python PYTHONDONTWRITEBYTECODE=1 run python3 "$ORW_ROOT/tests/python/package.py" -v
