@@ -69,6 +69,16 @@ static bool is_setting(const entry *here) {
     return here->section[0] || strchr(here->key, '.') || (strcmp(here->key, "reward") == 0 && outside);
 }
 
+/* What the digest of a command covers, where both values hold one: the digests alone name no cause. */
+static const char *cause_of(const entry *here, const char *there) {
+    if (strcmp(here->key, "reward") != 0 && strcmp(here->key, "evaluate.rewards") != 0) return "";
+    if (strchr(here->value, ':')) return ""; /* the setting itself */
+    if (strstr(here->value, "command ") && strstr(there, "command "))
+        return " (a digest of the command's files and its program: another python3 or other interpreter in PATH "
+               "changes it)";
+    return "";
+}
+
 /* Adds the keys of `from` whose value in `other` is not the same. `old` is true when `from` is the old text; then keys
  * that both have are named, otherwise only those that the old one lacks. Returns how many. */
 static int compare(const char *from, const char *other, bool old, int named, bool *settings, FILE *out) {
@@ -81,6 +91,7 @@ static int compare(const char *from, const char *other, bool old, int named, boo
         if (!found) snprintf(there, sizeof there, "absent");
         fprintf(out, "%s%s%s%s = %s, now %s", named++ ? "; " : "", here.section, here.section[0] ? "." : "", here.key,
                 old ? here.value : there, old ? there : here.value);
+        fputs(cause_of(&here, there), out);
         if (!is_setting(&here)) *settings = false;
     }
     return named;

@@ -284,12 +284,24 @@ static orw_place_state search_aside(const orw_place *place, const char *final, c
     return complete ? ORW_PLACE_COMPLETE : interrupted ? ORW_PLACE_INTERRUPTED : ORW_PLACE_EMPTY;
 }
 
-static orw_status move_aside(const orw_place *place, int number) {
+/* How the result in the directory differs from what is asked for. Caller frees; NULL: it does not say. */
+static char *stored_differences(const orw_place *place, const char *final) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *found = NULL;
+    const char *path = IN(place, final);
+    if (!orw_file_exists(path) || orw_dictionary_create(&found) != ORW_OK) return NULL;
+    const char *identity =
+        orw_run_file_provenance(path, found) == ORW_OK ? orw_dictionary_get(found, "identity") : NULL;
+    return identity ? differences_of(place, identity) : NULL;
+}
+
+static orw_status move_aside(const orw_place *place, const char *final, int number) {
+    ORW_LOCAL(orw_free) char *why = stored_differences(place, final);
     char stem[ORW_PATH], aside[ORW_PATH];
     ORW_CALL(stem_of(place, stem)); /* a link's name with a slash is that of the folder behind it */
     ORW_CALL(path_aside(place, number, aside));
     if (rename(stem, aside) == 0) {
-        orw_warn("%s was made with other settings: it is now %s", place->directory, aside);
+        orw_warn("%s was made with other settings: it is now %s%s%s", place->directory, aside, why ? "; it had " : "",
+                 why ? why : "");
         return ORW_OK;
     }
     return orw_error(ORW_ERR_INPUT, "%s was made with other settings and cannot be moved aside: %s", place->directory,
@@ -297,10 +309,10 @@ static orw_status move_aside(const orw_place *place, int number) {
 }
 
 /* What was made with these settings before comes back. */
-static orw_status bring_back(const orw_place *place, const char *from, int number) {
+static orw_status bring_back(const orw_place *place, const char *final, const char *from, int number) {
     char stem[ORW_PATH];
     ORW_CALL(stem_of(place, stem));
-    if (rmdir(stem) != 0 && errno != ENOENT) ORW_CALL(move_aside(place, number));
+    if (rmdir(stem) != 0 && errno != ENOENT) ORW_CALL(move_aside(place, final, number));
     if (rename(from, stem) != 0)
         return orw_error(ORW_ERR_SYSTEM, "%s cannot be moved back to %s: %s", from, place->directory, strerror(errno));
     orw_log("%s: made before with these settings, back from %s", place->directory, from);
@@ -345,12 +357,12 @@ static orw_status prepare(const orw_place *place, const char *final, finding *no
     ORW_CALL(decide(place, final, &made));
     *now = made.there;
     if (*made.from) {
-        ORW_CALL(bring_back(place, made.from, made.next));
+        ORW_CALL(bring_back(place, final, made.from, made.next));
         return look(place, final, now);
     }
     const bool cut_short = was_extending(place, &made), extends = made.there.foreign && place->extend;
     if (extends) ORW_CALL(check_extension(place));
-    if (made.there.foreign) ORW_CALL(move_aside(place, made.next));
+    if (made.there.foreign) ORW_CALL(move_aside(place, final, made.next));
     ORW_CALL(orw_make_directories(place->directory));
     if (extends || cut_short) ORW_CALL(bring_state(place, made.next - cut_short));
     return look(place, final, now);
