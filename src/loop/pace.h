@@ -16,6 +16,7 @@ typedef struct orw_pace {
     double interval; /* checkpoint.seconds */
     double saved,
         told; /* when, by orw_seconds: the last checkpoint; the last line of progress, or the start of the stage */
+    bool rewards_checked; /* some samples were scored twice (pieces.c) */
 } orw_pace;
 orw_pace orw_pace_of(const orw_place *place); /* without `save` */
 void orw_pace_begin(orw_pace *pace, const char *stage, int64_t round);

@@ -11,6 +11,8 @@
 typedef struct scoring {
     const orw_sample_set *set;
     int asked;       /* orw_reward_piece of these rewards */
+    int piece;       /* most samples in a call */
+    bool dealt;      /* pieces go to whichever rank is free */
     size_t D;        /* of an image */
     const float *x;  /* the images that are here, */
     int start;       /* from this one on */
@@ -27,6 +29,10 @@ static float *scores_of(const orw_sample_set *set) {
     return orw_ledger_row(set, ORW_ROW_SCORED + set->batch->parts);
 }
 
+static size_t score_count(const orw_sample_set *set) {
+    return (size_t)set->batch->plan.batch * (size_t)(set->prompts ? set->prompts : 1) * (size_t)set->batch->parts;
+}
+
 static orw_scored samples_of(const scoring *self, int first, int count) {
     const orw_conditions *each = &self->set->setup->conditions;
     const int prompts = self->set->prompts;
@@ -41,6 +47,12 @@ static orw_scored samples_of(const scoring *self, int first, int count) {
     return (orw_scored){count, first, x, each->count ? self->conditions : NULL};
 }
 
+/* Into self->one. */
+static orw_status call_reward(const scoring *self, int part, const orw_scored *samples) {
+    for (int i = 0; i < samples->count; i++) self->one[i] = NAN; /* what a reward does not say, it has not scored */
+    return orw_reward_score(self->set->setup->rewards->part[part].reward, self->set->tape, samples, self->one);
+}
+
 static orw_status score_piece(void *context, int first, int count) {
     const scoring *self = context;
     const orw_sample_set *set = self->set;
@@ -48,22 +60,100 @@ static orw_status score_piece(void *context, int first, int count) {
     const int parts = set->batch->parts;
     for (int p = 0; p < parts; p++) {
         if (piece_of(set->setup, p) != self->asked) continue;
-        for (int i = 0; i < samples.count; i++) self->one[i] = NAN; /* what a reward does not say, it has not scored */
-        ORW_CALL(orw_reward_score(set->setup->rewards->part[p].reward, set->tape, &samples, self->one));
+        ORW_CALL(call_reward(self, p, &samples));
         for (int i = 0; i < samples.count; i++) scores_of(set)[(samples.first + i) * parts + p] = self->one[i];
     }
     return ORW_OK;
 }
 
+/* ---------------------------------------------------------------- scoring twice --------------------------------- */
+
+/* Simulators that run at the same time may overwrite each other's files. So once in a run, a few pieces are scored
+ * again while the other ranks wait. The second scores are only compared. */
+
+static bool is_users(const orw_sample_set *set, int part) {
+    return set->setup->rewards->part[part].reward->argument != NULL;
+}
+
+/* Rank 0 decides. A batch that was resumed will not do: its unscored samples may have become zeros. Collective. */
+static orw_status is_check_due(const orw_sample_set *set, bool *due) {
+    orw_pace *pace = set->pace;
+    *due = false;
+    for (int p = 0; p < set->batch->parts && !pace->rewards_checked; p++) *due = *due || is_users(set, p);
+    if (!*due) return ORW_OK;
+    const bool beside_other_runs = getenv("ORW_LOCAL_RANK") || getenv("SLURM_ARRAY_TASK_ID");
+    *due = (orw_comm_size(pace->comm) > 1 || beside_other_runs) && orw_samples_done(set, ORW_ROW_SCORED) == 0;
+    ORW_CALL(orw_comm_broadcast(pace->comm, due, sizeof *due));
+    pace->rewards_checked = *due;
+    return ORW_OK;
+}
+
+/* Enough for 4 to 32 samples, and within that for 2 % of a rank's work in a run. At least two, since of two processes
+ * that write one file the later gets the right score. */
+static int pieces_to_check(const scoring *self) {
+    const orw_place *place = self->set->setup->place;
+    const double all = orw_number_of(place->config, "finetune.rounds") * orw_number_of(place->config, "finetune.batch");
+    const double samples = fmin(fmax(0.02 * all / orw_comm_size(place->comm), 4), 32);
+    return (int)fmax(ceil(samples / self->piece), 2);
+}
+
+/* Rounding may differ between calls, as on a GPU. The batch's range is no scale for that: one penalty of -1e9 would
+ * hide every difference. */
+static bool scores_agree(float one, float other) {
+    if (!isfinite(one) || !isfinite(other)) return !isfinite(one) && !isfinite(other);
+    return fabsf(one - other) <= 1e-4f * fmaxf(fabsf(one), fabsf(other));
+}
+
+static void warn_of_difference(const scoring *self, int part, int64_t sample, float first, float second) {
+    const orw_reward *reward = self->set->setup->rewards->part[part].reward;
+    orw_warn("%s: the reward %s is not repeatable: sample %lld scored %g beside other processes, then %g. Unless it is "
+             "random, samples may be getting each other's scores through files in the shared working directory; "
+             "expected its files in %s",
+             self->set->pace->stage, reward->label, (long long)sample, (double)first, (double)second,
+             strcmp(reward->name, "plugin") == 0 ? "a folder for each process" : "the folder $ORW_SCRATCH");
+}
+
+/* Takes pieces that were scored at the same time, from the end of the batch, when every rank's program had started. */
+static orw_status check_part(const scoring *self, int part) {
+    const orw_batch *batch = self->set->batch;
+    const int shard = batch->plan.per_shard, cuts = (shard - 1) / self->piece + 1;
+    const int pieces = (self->set->setup->decoder ? batch->local : batch->plan.batch) / shard * cuts;
+    const int count = (int)fmin(pieces_to_check(self), pieces);
+    for (int k = 0; k < count && !orw_signals_asked(); k++) {
+        const int piece = pieces - 1 - k * (self->dealt ? 1 : pieces / count), within = piece % cuts * self->piece;
+        const int size = shard - within < self->piece ? shard - within : self->piece;
+        const orw_scored samples = samples_of(self, self->start + piece / cuts * shard + within, size);
+        ORW_CALL(call_reward(self, part, &samples));
+        for (int i = 0; i < samples.count; i++) {
+            const float first = scores_of(self->set)[(samples.first + i) * batch->parts + part];
+            if (scores_agree(first, self->one[i])) continue;
+            warn_of_difference(self, part, samples.first + i, first, self->one[i]);
+            return ORW_OK;
+        }
+    }
+    return ORW_OK;
+}
+
+static orw_status check_parts(void *context, int unused) {
+    const scoring *self = context;
+    (void)unused;
+    for (int p = 0; p < self->set->batch->parts; p++)
+        if (is_users(self->set, p) && piece_of(self->set->setup, p) == self->asked) ORW_CALL(check_part(self, p));
+    return ORW_OK;
+}
+
+/* ---------------------------------------------------------------- a batch --------------------------------------- */
+
 /* Part `first`, and the later ones that ask for the same pieces. */
-static orw_status score_parts(const orw_sample_set *set, int first) {
+static orw_status score_parts(const orw_sample_set *set, int first, bool check) {
     const orw_finetune_setup *setup = set->setup;
     const orw_comm *comm = setup->place->comm;
     const orw_batch *batch = set->batch;
     scoring self = {.set = set, .asked = piece_of(setup, first), .D = orw_image_size(setup)};
     const int wanted = set->prompts ? 1 : self.asked > 0 ? self.asked : orw_pace_piece(set->pace, self.D);
-    const int piece = wanted < batch->plan.per_shard ? wanted : batch->plan.per_shard;
-    const size_t most = (size_t)(set->prompts ? set->prompts : piece);
+    self.piece = wanted < batch->plan.per_shard ? wanted : batch->plan.per_shard;
+    self.dealt = self.asked > 0 && orw_comm_size(comm) > 1 && !setup->decoder;
+    const size_t most = (size_t)(set->prompts ? set->prompts : self.piece);
     ORW_LOCAL(orw_free) float *one = self.one = malloc(most * sizeof *one);
     ORW_LOCAL(orw_free)
     int *conditions = self.conditions = malloc((most * (size_t)setup->conditions.width + 1) * sizeof *conditions);
@@ -74,22 +164,27 @@ static orw_status score_parts(const orw_sample_set *set, int first) {
                                       : orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", batch->plan.batch)));
     self.x = setup->decoder ? set->images : orw_pool_rows(set->decoded ? set->decoded : set->x1);
     self.start = setup->decoder ? batch->start : 0;
-    return orw_pace_run(set->pace, &(orw_task){.name = "scoring",
-                                               .plan = &batch->plan,
-                                               .piece = wanted,
-                                               .dealt = self.asked > 0 && orw_comm_size(comm) > 1 && !setup->decoder,
-                                               .done = orw_ledger_row(set, ORW_ROW_SCORED + first),
-                                               .work = score_piece,
-                                               .context = &self});
+    ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
+                                                 .plan = &batch->plan,
+                                                 .piece = wanted,
+                                                 .dealt = self.dealt,
+                                                 .done = orw_ledger_row(set, ORW_ROW_SCORED + first),
+                                                 .work = score_piece,
+                                                 .context = &self}));
+    if (!check) return ORW_OK;
+    ORW_CALL(orw_merge(comm, score_count(set), scores_of(set)));
+    return orw_deal(comm, 1, check_parts, &self); /* rank 0 works and the others sleep */
 }
 
 orw_status orw_score_pieces(const orw_sample_set *set, float *part) {
     const orw_batch *batch = set->batch;
-    const size_t count = (size_t)batch->plan.batch * (size_t)(set->prompts ? set->prompts : 1) * (size_t)batch->parts;
+    const size_t count = score_count(set);
+    bool check;
+    ORW_CALL(is_check_due(set, &check));
     for (int p = 0; p < batch->parts; p++) {
         int first = 0;
         while (piece_of(set->setup, first) != piece_of(set->setup, p)) first++;
-        if (first == p) ORW_CALL(score_parts(set, p));
+        if (first == p) ORW_CALL(score_parts(set, p, check));
     }
     ORW_CALL(orw_merge(set->setup->place->comm, count, scores_of(set)));
     memcpy(part, scores_of(set), count * sizeof *part);
