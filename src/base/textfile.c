@@ -5,10 +5,27 @@
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <utf8proc.h>
+
+static orw_status refuse_length(const char *path, size_t most) {
+    static const char *const units[] = {"bytes", "KiB", "MiB", "GiB"};
+    int unit = 0;
+    for (; unit < 3 && most >= 1024 && most % 1024 == 0; unit++) most /= 1024;
+    return orw_error(ORW_ERR_INPUT, "%s: too long, expected a text of at most %zu %s", path, most, units[unit]);
+}
+
+/* Whether more than `most` bytes are left in a file. A pipe's length shows only as it is read. */
+static bool is_longer(FILE *file, size_t most) {
+    struct stat about;
+    if (fstat(fileno(file), &about) != 0 || !S_ISREG(about.st_mode)) return false;
+    const off_t left = about.st_size - ftello(file);
+    return left > 0 && (uintmax_t)left > most;
+}
 
 /* All that the file holds and a NUL; *bytes is the caller's, also after a failure. */
 static orw_status read_bytes(FILE *file, const char *path, size_t most, char **bytes, size_t *count) {
+    if (is_longer(file, most)) return refuse_length(path, most);
     for (size_t capacity = 4096;; capacity = capacity > most / 2 ? most + 1 : 2 * capacity) {
         char *more = realloc(*bytes, capacity + 1);
         if (!more) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its text", path);
@@ -16,8 +33,7 @@ static orw_status read_bytes(FILE *file, const char *path, size_t most, char **b
         *count += fread(more + *count, 1, capacity - *count, file);
         more[*count] = '\0';
         if (ferror(file)) return orw_error(ORW_ERR_INPUT, "%s: cannot read: %s", path, strerror(errno));
-        if (*count > most)
-            return orw_error(ORW_ERR_INPUT, "%s: too long, expected a text of at most %zu bytes", path, most);
+        if (*count > most) return refuse_length(path, most);
         if (*count < capacity) return ORW_OK;
     }
 }
