@@ -2,6 +2,7 @@
  * the name that they are written to. */
 #include <dirent.h>
 #include <libgen.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -45,10 +46,20 @@ static orw_status read_captions(const char *path, const orw_samples *samples, or
     return status;
 }
 
+/* They keep their places, since the columns of a grid are prompts or classes. */
+static void warn_of_skipped(const char *path, const orw_samples *samples) {
+    int skipped = 0;
+    for (int i = 0; samples->reward && i < samples->count; i++) skipped += !isfinite(samples->reward[i]);
+    if (skipped)
+        orw_warn("%s: %d of %d samples were skipped for lack of a score (finetune.on_nan), and are plain grey", path,
+                 skipped, samples->count);
+}
+
 /* Moves the pixels over. */
 static orw_status read_samples(const char *path, orw_dataset **images) {
     orw_samples samples;
     ORW_CALL(orw_samples_read(path, &samples));
+    warn_of_skipped(path, &samples);
     *images = calloc(1, sizeof **images);
     if (*images) {
         const char *slash = strrchr(path, '/');

@@ -1,6 +1,7 @@
 /* rows.c - rows of a table out of the commands: a model's samples, a samples file, or a table as it is read. */
 #include "rows.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -20,7 +21,17 @@ orw_status orw_cli_rows_check(const char *to, bool samples, bool decimal_comma) 
     return orw_error(ORW_ERR_INPUT, "--decimal-comma: found with %s, expected NAME.csv or NAME.tsv", to);
 }
 
+static const float *list_named(const orw_sheet *sheet, const char *name) {
+    for (int e = 0; e < sheet->extras; e++)
+        if (strcmp(sheet->extra_names[e], name) == 0) return sheet->extra[e];
+    return NULL;
+}
+
 orw_status orw_cli_rows_write(const char *to, const orw_sheet *sheet, bool decimal_comma) {
+    const float *unscored = is_array(to) ? list_named(sheet, "unscored") : NULL;
+    int count = 0;
+    for (int i = 0; unscored && i < sheet->count; i++) count += unscored[i] != 0;
+    if (count) orw_warn("%s: %d of its rows got no score; NAME.csv marks them as unscored", to, count);
     if (is_array(to) && sheet->classes) orw_warn("%s: classes are not written; NAME.csv has them", to);
     return orw_sheet_write(sheet, to, decimal_comma);
 }
@@ -47,6 +58,34 @@ static orw_status export_table(const char *name, const char *place, const orw_cl
                decimal_comma);
 }
 
+/* Copies the rows of from[count, width] whose reward is finite to *to, which moves on. Returns the copy. */
+static const float *copy_scored(const float *from, int count, size_t width, const float *reward, float **to) {
+    const float *copy = *to;
+    for (int i = 0; i < count; i++)
+        if (isfinite(reward[i])) *to = mempcpy(*to, from + (size_t)i * width, width * sizeof *from);
+    return copy;
+}
+
+/* A samples file has zeros in place of a design whose reward is not finite. */
+static orw_status put_scored(const char *from, const char *place, const orw_sheet *all, bool decimal_comma) {
+    const float *reward = list_named(all, "reward");
+    orw_sheet kept = *all;
+    for (int i = 0; reward && i < all->count; i++) kept.count -= !isfinite(reward[i]);
+    if (kept.count == all->count) return put(place, all, decimal_comma);
+    const size_t D = (size_t)all->columns->count, extras = (size_t)all->extras;
+    ORW_LOCAL(orw_free) float *numbers = calloc((size_t)all->count, (D + extras + 1) * sizeof *numbers);
+    ORW_LOCAL(orw_free) const float **lists = calloc(extras, sizeof *lists);
+    if (!numbers || !lists) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its rows", from);
+    float *next = numbers;
+    kept.rows = copy_scored(all->rows, all->count, D, reward, &next);
+    if (all->classes) kept.classes = copy_scored(all->classes, all->count, 1, reward, &next);
+    for (size_t e = 0; e < extras; e++) lists[e] = copy_scored(all->extra[e], all->count, 1, reward, &next);
+    kept.extra = lists;
+    orw_warn("%s: %d of %d samples were skipped for lack of a score (finetune.on_nan), and are left out", from,
+             all->count - kept.count, all->count);
+    return put(place, &kept, decimal_comma);
+}
+
 orw_status orw_cli_rows_export(const char *from, const char *to, const orw_cli_texts *settings, bool decimal_comma) {
     ORW_LOCAL(orw_samples_free_rows) orw_sheet *sheet = NULL;
     char file[ORW_OUTPUT];
@@ -59,5 +98,5 @@ orw_status orw_cli_rows_export(const char *from, const char *to, const orw_cli_t
     if (settings->count) return orw_error(ORW_ERR_INPUT, "--set: found with %s, expected it with table:FILE", from);
     ORW_CALL(orw_samples_read_rows(from, &sheet));
     if (!sheet) return orw_error(ORW_ERR_INPUT, "%s: holds images, expected rows of a table; see --images", from);
-    return put(place, sheet, decimal_comma);
+    return put_scored(from, place, sheet, decimal_comma);
 }

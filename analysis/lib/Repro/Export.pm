@@ -48,7 +48,7 @@ sub export_table {
     my ($orw, $from, $table, $to) = @_;
     my ($done, $text) = call($orw, 'export', $table eq 'provenance' ? ('--provenance', $from) : $table eq 'samples' ? ('--rows', '-', $from) : ($from, $table));
     die(($text =~ s/\n+\z//r =~ s/.*\n//sr =~ s/\Aorw: error: //r) . "\n") unless $done;
-    return write_file("$to/$table.tsv", $text);
+    return write_file("$to/$table.tsv", $text =~ s/\A(?:warning: \Q$from\E: .*\n)+//r);
 }
 
 # A run that was published is a folder of tables, and complete.
