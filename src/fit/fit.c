@@ -5,6 +5,7 @@
 
 #include "initial_model.h"
 #include "orw/private/cost.h"
+#include "size.h"
 
 /* The values are written for record(). */
 #define METRICS(_)                                                                                                     \
@@ -172,7 +173,7 @@ static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_m
             fit.start ? orw_dictionary_add(description, orw_network_description(fit.start->network))
                       : recipe->describe(recipe->context, description),
             done);
-    ORW_TRY(status, orw_network_create(description, &network), done);
+    ORW_TRY(status, orw_fit_create_network(&fit, description, !untrained, &network), done);
     orw_network_round(network, fit.precision);
     values = orw_network_values(network);
     if (!values) {
