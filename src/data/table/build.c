@@ -61,6 +61,7 @@ static orw_status assign(orw_table_draft *draft, const char *key, const char *wo
         draft->place[c] = place;
         if (place == ORW_CLASS) draft->class_at = c;
     }
+    if (!found && strncmp(name, "% ", 2) == 0) return assign(draft, key, name + 2, place); /* as COMSOL's file has it */
     return found ? ORW_OK : refuse_name(draft, key, name);
 }
 
@@ -180,15 +181,6 @@ static bool counts_rows(const orw_tabular *table, int c) {
     return true;
 }
 
-static bool ends_in_sums(const orw_tabular *table) {
-    const orw_columns *columns = table->columns;
-    const float *last = table->rows + (size_t)(table->set.count - 1) * (size_t)columns->count;
-    for (int c = 0; c < columns->count; c++)
-        if (fabs(columns->mean[c] * table->set.count - 2 * (double)last[c]) > 1e-3 * fabs((double)last[c]))
-            return false;
-    return columns->varying > 0;
-}
-
 /* What is read rightly, but may not be meant. */
 static void doubt(const orw_table_draft *draft) {
     enum { ENOUGH = 10 };
@@ -202,8 +194,6 @@ static void doubt(const orw_table_draft *draft) {
             orw_warn("%s: column '%s' varies by %.3g around %.9g, which float32 hardly resolves; subtract an offset",
                      draft->path, columns->names[c], range, columns->mean[c]);
     }
-    if (table->set.count >= ENOUGH && ends_in_sums(table))
-        orw_warn("%s: the last row is the sum of the others, and is taken for data", draft->path);
 }
 
 orw_status orw_draft_finish(orw_table_draft *draft) {
@@ -218,6 +208,7 @@ orw_status orw_draft_finish(orw_table_draft *draft) {
     find_moments(draft, mean, mean + D);
     ORW_CALL(orw_columns_make(&table->set, names, mean, mean + D,
                               draft->class_at >= 0 ? draft->names[draft->class_at] : NULL, &table->columns));
+    ORW_CALL(orw_summary_check(draft));
     doubt(draft);
     return orw_dataset_seal(&table->set);
 }

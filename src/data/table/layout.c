@@ -1,10 +1,12 @@
 /* layout.c - the separator, the header and the first row of a table in text, from a copy of its first lines.
  *
  * The separator is the sign that leaves most digits in cells that are numbers. The header is the last row above the
- * numbers that has text over most of them; rows above it are titles. */
+ * numbers that has text over most of them; rows above it are titles. Without such a row, it is the last comment
+ * that has a name for each column. */
 #include <stdlib.h>
 #include <string.h>
 
+#include "../folder.h"
 #include "orw/local.h"
 #include "table.h"
 
@@ -46,6 +48,21 @@ bool orw_layout_next(orw_rows *row, int width) {
     if (row->count < ORW_ROW_CELLS && kept > 0) row->count = kept; /* else it stays too long, or a lone # */
     for (int c = row->count; c < width; c++) row->cells[c] = NULL;
     return true;
+}
+
+int orw_layout_cells(const orw_rows *row, int width) {
+    int cells = row->count;
+    while (cells < width && row->cells[cells]) cells++;
+    return cells;
+}
+
+/* The quotes in the current row, if it begins with one. */
+static int count_quotes(const head *h) {
+    const char *at = h->text + (h->row.cells[0] - h->copy);
+    int count = 0;
+    if (*at != '"') return 0;
+    for (; *at && *at != '\n'; at++) count += *at == '"';
+    return count;
 }
 
 /* ---------------------------------------------------------------- the separator --------------------------------- */
@@ -97,6 +114,17 @@ int orw_layout_numbers(const orw_layout_of_text *layout, const orw_rows *row) {
     return count;
 }
 
+static bool is_data(const orw_layout_of_text *layout, const orw_rows *row) {
+    return !row->comment && 2 * orw_layout_numbers(layout, row) > layout->numeric;
+}
+
+static void find_widest(head *h, orw_layout_of_text *layout) {
+    for (rewind_head(h, layout->separator); orw_layout_next(&h->row, ORW_ROW_CELLS);) {
+        const int cells = orw_layout_cells(&h->row, ORW_ROW_CELLS);
+        if (h->row.line > layout->header && is_data(layout, &h->row) && cells > layout->widest) layout->widest = cells;
+    }
+}
+
 /* Text over most numbers. The column in which pandas and R count rows has no name. */
 static bool may_be_header(const orw_layout_of_text *layout, const orw_rows *row) {
     int texts = 0, unnamed = 0;
@@ -115,26 +143,60 @@ static bool counts_columns(const orw_rows *row) {
     return skipped || row->count >= 3;
 }
 
-static orw_status find_header(const char *path, head *h, orw_layout_of_text *layout) {
-    const orw_rows *row = &h->row;
-    int title = 0, commented = 0, rival = 0, cells = 0;
-    for (rewind_head(h, layout->separator); orw_layout_next(&h->row, 0);) {
-        if (row->comment && may_be_header(layout, row) && row->count >= layout->numeric) commented = row->line;
-        if (row->comment) continue;
-        if (!layout->header && counts_columns(row)) return layout->header = row->line, ORW_OK;
-        if (2 * orw_layout_numbers(layout, row) > layout->numeric) break;
-        if (!title && orw_layout_numbers(layout, row) == 0) title = row->line;
-        if (!may_be_header(layout, row)) continue;
-        rival = layout->header == row->line - 1 && cells >= row->count && layout->numeric > 1 ? layout->header : 0;
-        layout->header = row->line;
-        cells = row->count;
-    }
-    if (rival)
+/* A line above the numbers that may be the header. */
+typedef struct candidate {
+    int line, cells;
+    bool comment;
+    int rival;      /* an earlier line that may be the header too; 0: none */
+    bool ambiguous; /* that line is at least as likely */
+} candidate;
+
+/* Names have units and descriptions below them, and titles above them. */
+static candidate follow(const orw_layout_of_text *layout, candidate above, const orw_rows *row) {
+    candidate next = {.line = row->line, .cells = row->count, .comment = row->comment};
+    if (!above.line) return next;
+    const bool adjacent = above.line == row->line - 1 && above.comment == row->comment;
+    const bool covers = above.cells >= row->count;
+    next.ambiguous = (above.cells >= layout->numeric && orw_header_is_units(row)) ||
+                     (adjacent && covers && layout->numeric > 1 && !row->comment);
+    if (next.ambiguous || (above.comment && above.cells == row->count && layout->numeric > 1))
+        next.rival = adjacent && above.ambiguous ? above.rival : above.line;
+    return next;
+}
+
+static orw_status check_rival(const char *path, candidate chosen) {
+    if (chosen.ambiguous)
         return orw_error(ORW_ERR_INPUT,
                          "%s: lines %d and %d may both name the columns; expected data.header = %d (line %d is then "
                          "taken for units) or %d",
-                         path, rival, layout->header, rival, layout->header, layout->header);
-    if (!layout->header) layout->header = commented;
+                         path, chosen.rival, chosen.line, chosen.rival, chosen.line, chosen.line);
+    if (chosen.rival)
+        orw_warn("%s: the names are taken from line %d, not from line %d; data.header says which is the header", path,
+                 chosen.line, chosen.rival);
+    return ORW_OK;
+}
+
+static orw_status find_header(const char *path, head *h, orw_layout_of_text *layout) {
+    orw_rows *row = &h->row;
+    candidate last = {0}, chosen = {0};
+    int title = 0, above_row_names = 0;
+    for (rewind_head(h, layout->separator); orw_layout_next(row, 0);) {
+        const bool found = chosen.line && !chosen.comment;
+        if (!found && !row->comment && counts_columns(row)) return layout->header = row->line, ORW_OK;
+        if (is_data(layout, row)) break;
+        if (row->comment && (found || row->count < layout->numeric)) continue;
+        if (!title && !row->comment && orw_layout_numbers(layout, row) == 0) title = row->line;
+        if (row->count == layout->widest - 1 && count_quotes(h) == 2 * row->count) above_row_names = row->line;
+        const bool fits = orw_header_fit(row, layout->widest);
+        if (!may_be_header(layout, row)) continue;
+        last = follow(layout, last, row);
+        if (fits || !row->comment || layout->separator != ' ')
+            chosen = last;
+        else if (chosen.line && !chosen.rival) /* a remark in words, or names with blanks in them */
+            chosen.rival = last.line;
+    }
+    ORW_CALL(check_rival(path, chosen));
+    layout->header = chosen.line ? chosen.line : title == above_row_names ? title : 0;
     if (layout->header || !title) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "%s: line %d does not name the %d columns of numbers below it; expected a header, data.header = "
@@ -142,15 +204,28 @@ static orw_status find_header(const char *path, head *h, orw_layout_of_text *lay
                      path, title, layout->numeric);
 }
 
-/* Units stand right below a header that was named; titles above a table that has none. Neither has a number. */
+/* A row that has no number, but for the unit 1. Behind the first such line, missing values show a design that failed.
+ */
+static bool describes_columns(const orw_layout_of_text *layout, const orw_rows *row) {
+    enum { MOST_LINES = 3 };
+    if (row->line > layout->header + MOST_LINES || is_data(layout, row)) return false;
+    bool words = row->line == layout->header + 1;
+    for (int c = 0; c < row->count; c++)
+        words |= layout->numbers[c] && *row->cells[c] && *row->cells[c] != '#' &&
+                 !orw_word_among(row->cells[c], "na|n/a|nan|inf|null|none|error|failed|-|--|?");
+    return words && (orw_layout_numbers(layout, row) == 0 || orw_header_is_units(row));
+}
+
+/* Units and descriptions stand right below a header that was named; titles above a table that has none. */
 static void find_first(head *h, bool told, orw_layout_of_text *layout) {
     const orw_rows *row = &h->row;
     bool begun = false;
     layout->first = layout->header + 1;
     for (rewind_head(h, layout->separator); orw_layout_next(&h->row, 0);) {
         if (row->line < layout->first || row->comment) continue;
-        const bool passed = !layout->header || (told && row->line == layout->header + 1);
-        if (!begun && passed && orw_layout_numbers(layout, row) == 0) {
+        const bool passed =
+            layout->header ? told && describes_columns(layout, row) : orw_layout_numbers(layout, row) == 0;
+        if (!begun && passed) {
             layout->first = row->line + 1;
             continue;
         }
@@ -158,6 +233,29 @@ static void find_first(head *h, bool told, orw_layout_of_text *layout) {
         begun = true;
         for (int c = 0; c < row->count; c++) layout->filled[c] |= *row->cells[c] != '\0';
     }
+}
+
+/* R's write.table gives the header one cell less than the rows. A header that lacks its last name looks the same, so
+ * the first cells have to be quoted unlike the numbers, or count the rows. */
+static void find_row_names(const char *path, head *h, orw_layout_of_text *layout) {
+    const orw_rows *row = &h->row;
+    const int width = layout->widest;
+    bool quoted = true, counted = layout->separator != ','; /* where a decimal comma makes a further cell */
+    long rows = 0, start = 0;
+    for (rewind_head(h, layout->separator); orw_layout_next(&h->row, width);) {
+        const bool header = row->line == layout->header;
+        if (!header && (row->line < layout->first || row->comment)) continue;
+        if (orw_layout_cells(row, width) != width - header || (!header && row->count != width)) return;
+        quoted = quoted && count_quotes(h) > 0 && (header || count_quotes(h) < 2 * width);
+        if (header) continue;
+        if (rows == 0) start = strcmp(row->cells[0], "0") != 0;
+        counted = counted && strcmp(row->cells[0], ORW_FORMAT("%ld", start + rows)) == 0;
+        rows++;
+    }
+    layout->row_names = rows > 1 && (quoted || counted);
+    if (layout->row_names && !quoted)
+        orw_warn("%s: line %d has one name less than there are columns, so the first column is left out as row names",
+                 path, layout->header);
 }
 
 static orw_status read_line_number(const char *told, int *line) {
@@ -169,7 +267,7 @@ static orw_status read_line_number(const char *told, int *line) {
                      told, LINES);
 }
 
-orw_status orw_layout_find(const char *path, const char *text, const orw_config *config, orw_layout_of_text *layout) {
+orw_status orw_layout_find(const char *path, char *text, const orw_config *config, orw_layout_of_text *layout) {
     const char *header = orw_config_text(config, "data.header");
     const bool told = strcmp(header, "auto") != 0;
     const size_t length = length_of_head(text);
@@ -178,10 +276,14 @@ orw_status orw_layout_find(const char *path, const char *text, const orw_config 
     head h = {.text = text, .length = length, .copy = copy};
     *layout = (orw_layout_of_text){0};
     layout->separator = find_separator(&h, strcmp(orw_config_text(config, "data.decimal"), "comma") == 0);
+    for (char *tab = text; layout->separator == ' ' && (tab = strchr(tab, '\t'));) *tab = ' ';
     find_numeric(&h, layout);
     if (layout->numeric == 0)
         return orw_error(ORW_ERR_INPUT, "%s: found no row of numbers, expected a table in CSV or TSV", path);
-    ORW_CALL(told ? read_line_number(header, &layout->header) : find_header(path, &h, layout));
+    if (told) ORW_CALL(read_line_number(header, &layout->header));
+    find_widest(&h, layout);
+    if (!told) ORW_CALL(find_header(path, &h, layout));
     find_first(&h, told, layout);
+    if (layout->header) find_row_names(path, &h, layout);
     return ORW_OK;
 }

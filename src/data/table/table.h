@@ -28,24 +28,47 @@ typedef enum orw_decimal { ORW_POINT, ORW_COMMA, ORW_EITHER } orw_decimal;
 bool orw_number_read(const char *cell, orw_decimal mark, double *value);
 bool orw_is_number(const char *cell); /* with either */
 
+/* ---- preamble.c */
+
+void orw_preamble_simplify(char *text);
+
+/* ---- header.c */
+
+/* Where a header has more words than there are columns, drops a leading comment sign and joins words into names, in
+ * place. False: it still has too many. */
+bool orw_header_fit(orw_rows *row, int columns);
+bool orw_header_is_note(const char *name); /* of a last column that rows may leave off */
+bool orw_header_is_units(const orw_rows *row);
+
 /* ---- layout.c: where a text's header and numbers stand */
 
 typedef struct orw_layout_of_text {
     char separator;              /* a blank: any number of them */
     int header, first;           /* lines: of the names (0: there are none), and from which on rows are data */
     int width;                   /* cells of the first row of data */
+    int widest;                  /* cells of the longest row of numbers, empty ones included */
+    bool row_names;              /* rows begin with a name, for which the header has no cell */
     int numeric;                 /* columns that mostly hold numbers */
     bool numbers[ORW_ROW_CELLS]; /* which these are */
     bool filled[ORW_ROW_CELLS];  /* columns that hold anything, in rows of data */
 } orw_layout_of_text;
-/* By the text's first lines, and by data.header and data.decimal. */
-orw_status orw_layout_find(const char *path, const char *text, const orw_config *config, orw_layout_of_text *layout);
+/* By the text's first lines, and by data.header and data.decimal. Where blanks part the cells, tabs become blanks. */
+orw_status orw_layout_find(const char *path, char *text, const orw_config *config, orw_layout_of_text *layout);
 /* As orw_rows_next. Cells that a short row lacks are NULL, up to `width`; empty ones are "". */
 bool orw_layout_next(orw_rows *row, int width);
+/* The cells of a row that was read with this `width`, with the empty ones at its end. */
+int orw_layout_cells(const orw_rows *row, int width);
 /* In how many of the numeric columns does the row have a number? */
 int orw_layout_numbers(const orw_layout_of_text *layout, const orw_rows *row);
 
 /* ---- build.c: a table while it is read */
+
+enum { ORW_STATISTICS = 8 };
+typedef struct orw_summary_label { /* the first cell that names a kind of statistic, and how many do */
+    char text[80];
+    int line, row, count;
+    bool is_class;
+} orw_summary_label;
 
 enum { ORW_LEFT_OUT = -1, ORW_CLASS = -2 };
 typedef struct orw_table_draft {
@@ -58,6 +81,7 @@ typedef struct orw_table_draft {
     int class_at;         /* among the file's; -1: none */
     int capacity;         /* rows */
     double *least, *most; /* [columns], before they are rounded to float32 */
+    orw_summary_label statistics[ORW_STATISTICS];
 } orw_table_draft;
 void orw_draft_clear(orw_table_draft *draft);
 /* The file's columns, of which the keys choose. `names` NULL: x0, x1, ..; `filled` (may be NULL) then says which
@@ -68,6 +92,13 @@ orw_status orw_draft_add_row(orw_table_draft *draft);
 bool orw_draft_put(orw_table_draft *draft, int row, int place, double value);
 /* Standardisation and digest, once rows and labels are there. */
 orw_status orw_draft_finish(orw_table_draft *draft);
+
+/* ---- summary.c */
+
+/* Looks at a cell of the last row that is left out, or is its class. */
+void orw_summary_note(orw_table_draft *draft, const char *cell, int line, bool is_class);
+/* Refuses rows of statistics, or warns of them. The table has its columns. */
+orw_status orw_summary_check(const orw_table_draft *draft);
 
 /* ---- text.c, array.c */
 

@@ -20,15 +20,15 @@ typedef struct reading {
     char *text;
     orw_layout_of_text layout;
     orw_rows row;
-    char *header[ORW_ROW_CELLS]; /* as it stands in the text */
+    char *header[ORW_ROW_CELLS + 1]; /* as it stands in the text */
     orw_decimal mark;
     int decided; /* the line that shows the mark; 0: none does */
     doubt *doubts;
     size_t doubt_count, doubt_room;
     orw_texts classes; /* texts and lines, [rows] */
     int class_room;
-    doubt total; /* the first cell that is left out and could begin a row of totals */
-    int passed;  /* lines that look like rows and are none */
+    int widest; /* cells of the longest row of data */
+    int passed; /* lines that look like rows and are none */
 } reading;
 
 static void clear(reading **self) {
@@ -149,39 +149,57 @@ static bool is_header_again(const reading *r) {
     return orw_layout_numbers(&r->layout, &r->row) == 0;
 }
 
-static orw_status check_width(const reading *r) {
+/* Is the only name beyond so many cells that of a column of notes? Between blanks, text in the last cell may be those.
+ */
+static bool has_empty_notes(const reading *r, int cells) {
+    return r->draft->width == cells + 1 && orw_header_is_note(r->draft->names[cells]) &&
+           (r->layout.separator != ' ' || r->layout.numbers[cells - 1]);
+}
+
+static orw_status refuse_long_header(const reading *r, int cells) {
+    const char *const hint =
+        r->layout.separator == ' '
+            ? "put names with blanks in quotes; data.header names another line, or none"
+            : "put names with the separator in quotes; if the last columns are empty, set data.header and data.drop";
+    const char *last = r->draft->names[r->draft->width - 1];
+    return orw_error(ORW_ERR_INPUT, "%s: line %d: found %d names, expected %d, as many as the rows have cells: %s",
+                     r->draft->path, r->layout.header, r->draft->width, cells,
+                     has_empty_notes(r, cells) ? ORW_FORMAT("data.drop = %s leaves out an empty column", last) : hint);
+}
+
+/* If no row reaches the last name, a name may have been split, and those behind it stand over the wrong numbers. */
+static orw_status check_header_width(const reading *r) {
     const orw_table_draft *draft = r->draft;
-    int cells = r->row.count;
-    while (cells < draft->width && r->row.cells[cells]) cells++;
+    if (r->widest == 0 || r->widest == draft->width || has_empty_notes(r, r->widest)) return ORW_OK;
+    if (r->layout.separator == ' ' || strcmp(orw_config_text(draft->config, "data.header"), "auto") == 0)
+        return refuse_long_header(r, r->widest);
+    orw_warn("%s: line %d has %d names for %d columns, and the first %d are used", draft->path, r->layout.header,
+             draft->width, r->widest, r->widest);
+    return ORW_OK;
+}
+
+static orw_status check_width(reading *r) {
+    const orw_table_draft *draft = r->draft;
+    const int cells = orw_layout_cells(&r->row, draft->width);
+    if (cells > r->widest) r->widest = cells;
     bool ragged = cells > draft->width;
     for (int c = cells; c < draft->width; c++)
         ragged = ragged || r->layout.numbers[c] || draft->place[c] != ORW_LEFT_OUT;
     if (!ragged) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: line %d: found %d cell%s, expected %d, as in line %d", draft->path,
+    const bool below_header = r->layout.header && draft->table->set.count == 0 && cells == r->layout.widest;
+    if (below_header && cells < draft->width) return refuse_long_header(r, cells);
+    return orw_error(ORW_ERR_INPUT, "%s: line %d: found %d cell%s, expected %d, as in line %d%s", draft->path,
                      r->row.line, cells, cells == 1 ? "" : "s", draft->width,
-                     r->layout.header ? r->layout.header : r->layout.first);
+                     r->layout.header ? r->layout.header : r->layout.first,
+                     below_header ? "; give every column a name, also one of row names, or set data.header" : "");
 }
 
 /* `index`: no column to its left has a name. */
 static orw_status check_left_out(reading *r, int column, const char *cell, bool index) {
-    if (!r->total.cell &&
-        orw_word_among(cell, "total|totals|grand total|subtotal|sum|summe|gesamt|ergebnis|average|mittelwert"))
-        r->total = (doubt){cell, r->row.line, r->draft->table->set.count - 1, column};
-    index = index && !(orw_is_number(cell) && strpbrk(cell, ".,"));
+    index = index && (r->layout.row_names || !(orw_is_number(cell) && strpbrk(cell, ".,")));
     if (!*cell || *r->draft->names[column] || index || *orw_config_raw(r->draft->config, "data.columns")) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "%s: line %d: found a value in column %d, expected a name for it in the header",
                      r->draft->path, r->row.line, column + 1);
-}
-
-/* Totals stand at the end. Further up, such a word may be a rating or a name. */
-static orw_status check_totals(const reading *r) {
-    const doubt at = r->total;
-    if (!at.cell) return ORW_OK;
-    if (at.row + 3 >= r->draft->table->set.count)
-        return orw_error(ORW_ERR_INPUT, "%s: line %d: found '%s', expected no row of totals among the data",
-                         r->draft->path, at.line, at.cell);
-    orw_warn("%s: line %d has '%s', and is read as data: remove rows of totals", r->draft->path, at.line, at.cell);
-    return ORW_OK;
 }
 
 /* A line that is no data, though it fills every column of numbers, may be a row that its user misses. */
@@ -203,6 +221,7 @@ static orw_status take_row(reading *r) {
     for (int c = 0; c < draft->width; c++) {
         char *cell = c < r->row.count ? r->row.cells[c] : none;
         index = index && !*draft->names[c];
+        if (draft->place[c] < 0) orw_summary_note(draft, cell, r->row.line, draft->place[c] == ORW_CLASS);
         ORW_CALL(draft->place[c] == ORW_CLASS      ? take_class(r, c, cell)
                  : draft->place[c] == ORW_LEFT_OUT ? check_left_out(r, c, cell, index)
                                                    : take_number(r, c, cell));
@@ -218,10 +237,12 @@ static orw_status take_header(reading *r) {
     if (row->line != layout->header || row->count == 0)
         return orw_error(ORW_ERR_INPUT, "%s: line %d: found an empty line, expected the header (data.header)",
                          r->draft->path, layout->header);
+    orw_header_fit(row, layout->widest);
     if (row->comment && row->cells[0][0] == '#' && row->cells[0][1] == ' ') /* of numpy.savetxt */
         row->cells[0] = orw_text_trim(row->cells[0] + 1);
-    memcpy(r->header, row->cells, (size_t)row->count * sizeof *r->header);
-    return orw_draft_name(r->draft, row->count, row->cells, NULL);
+    r->header[0] = strchr(row->cells[0], '\0'); /* row names have an empty name */
+    memcpy(r->header + layout->row_names, row->cells, (size_t)row->count * sizeof *r->header);
+    return orw_draft_name(r->draft, row->count + layout->row_names, r->header, NULL);
 }
 
 orw_status orw_draft_read_text(orw_table_draft *draft) {
@@ -232,6 +253,7 @@ orw_status orw_draft_read_text(orw_table_draft *draft) {
     r->classes.path = draft->path;
     r->mark = (orw_decimal)orw_choice_of("point|comma|auto", mark, strlen(mark));
     ORW_CALL(orw_text_read(draft->path, ORW_MOST_BYTES, &r->text));
+    orw_preamble_simplify(r->text);
     ORW_CALL(orw_layout_find(draft->path, r->text, draft->config, &r->layout));
     orw_rows_begin_with(&r->row, r->text, r->layout.separator);
     ORW_CALL(take_header(r));
@@ -241,7 +263,7 @@ orw_status orw_draft_read_text(orw_table_draft *draft) {
         else if (!is_header_again(r))
             ORW_CALL(take_row(r));
     }
-    ORW_CALL(check_totals(r));
+    ORW_CALL(check_header_width(r));
     ORW_CALL(settle_doubts(r));
     if (r->classes.found) ORW_CALL(orw_texts_as_labels(&r->classes, &draft->table->set));
     if (!r->layout.header && strcmp(orw_config_text(draft->config, "data.header"), "auto") == 0)
