@@ -45,6 +45,16 @@ for version in "$ORW_ROOT"/tests/released/[0-9]*; do
         "$orw" sample diffusion.h5 now.npy --count 4 --seed 3 --solver ab2 --steps 4 > log 2>&1 && same_pixels now.npy diffusion.npy
         report $? "an imported diffusion model draws what it drew" || tap_show log "$(cat log)"
     fi
+    if [ -e table ]; then
+        for kind in latent table; do
+            run "$BUILD/bin/finetune" "$version/$kind.conf" --out $kind --complete
+            is "$status" 0 "$kind: finished results count as complete $out$err"
+        done
+        "$orw" sample latent/$one/policy.h5 now.npy --count 4 --seed 3 --steps 2 > log 2>&1 && same_pixels now.npy latent.npy
+        report $? "a latent flow draws what it drew" || tap_show log "$(cat log)"
+        "$orw" export --rows now.csv table/$one/samples/final.h5 > log 2>&1 && cmp now.csv rows.csv
+        report $? "samples of a table have their rows" || tap_show log "$(cat log)"
+    fi
 
     for stopped in in-fit:update in-run:round; do
         finetune --out "${stopped%:*}" --resume
@@ -69,4 +79,11 @@ for version in "$ORW_ROOT"/tests/released/[0-9]*; do
         skip "gnuplot is not installed"
     fi
 done
+
+if command -v gnuplot > /dev/null; then
+    columns() { awk -F '\t' 'NR == 1 { print NF }' whole/claims.tsv; }
+    current=$(columns)
+    run "$orw" report whole --profile smoke --rules 4
+    is "$status $((current > 20)) $(columns)" "0 1 20" "orw report --rules 4 judges the newest results as 0.2.0 did: $err"
+fi
 done_testing
