@@ -132,6 +132,7 @@ chmod +x build/bin/orw
 printf '.PHONY: build check\nbuild check:\n\t@echo $$$$ > drawing; sleep 20\n' > Makefile
 sed -i 's/^stage_setup() {/&\n    return 0/' reproduce.sh
 cp build/bin/orw analysis/figures.sh
+export ORW_VENV=unused # or check would install one
 for stage in figures build check; do
     rm -f drawing
     begin $stage
