@@ -29,11 +29,20 @@ bool orw_field_is_guided(const orw_field *field, double guidance, const int *con
 /* ORW_AB2, ORW_AB3: Adams and Bashforth's rules, which use v at the one or two steps before again: one evaluation a
  * step, and one more to begin. ORW_ADAPTIVE: GSL's Runge-Kutta-Fehlberg 4(5), in double, over all samples of the call
  * as one system: they share their steps. A shard is always solved whole, so the result still does not depend on the
- * number of ranks. */
-typedef enum orw_solver_kind { ORW_EULER, ORW_MIDPOINT, ORW_HEUN, ORW_AB2, ORW_AB3, ORW_ADAPTIVE } orw_solver_kind;
+ * number of ranks. ORW_ABM: the Adams-Bashforth-Moulton predictor-corrector, one evaluation a step, on steps that are
+ * shorter near both ends. */
+typedef enum orw_solver_kind {
+    ORW_EULER,
+    ORW_MIDPOINT,
+    ORW_HEUN,
+    ORW_AB2,
+    ORW_AB3,
+    ORW_ADAPTIVE,
+    ORW_ABM
+} orw_solver_kind;
 typedef struct orw_solver {
     orw_solver_kind kind;
-    int steps;        /* of equal length; adaptive: the first one tried is 1/steps */
+    int steps;        /* adaptive: the first one tried is 1/steps */
     double tolerance; /* adaptive only: of one step's error, in every number z of every sample: tolerance (1 + |z|) */
     /* g of classifier-free guidance (Ho and Salimans 2022): v_none + g (v_cond - v_none), v_none being v under the
      * empty condition, all -1. 1: v_cond, one evaluation; else two where there are conditions. */
@@ -42,7 +51,7 @@ typedef struct orw_solver {
 } orw_solver;
 extern const orw_option orw_solver_options[]; /* "solver.*", "sampler.*" */
 orw_status orw_solver_from_config(const orw_config *config, orw_solver *solver);
-/* "euler" | "midpoint" | "heun" | "ab2" | "ab3" | "adaptive"; tolerance and guidance are set to their defaults,
+/* "euler" | "midpoint" | "heun" | "ab2" | "ab3" | "adaptive" | "abm"; tolerance and guidance are set to their defaults,
  * ORW_TOLERANCE and 1. */
 #define ORW_TOLERANCE 1e-4
 orw_status orw_solver_parse(const char *name, int steps, orw_solver *solver);

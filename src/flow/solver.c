@@ -1,14 +1,17 @@
-/* solver.c - integrators of dx/dt = v(t, x) from t = 0 to 1: the ones with equal steps, and the choice between them and
- * adaptive.c. */
+/* solver.c - integrators of dx/dt = v(t, x) from t = 0 to 1: the ones with equal steps, and the choice between them,
+ * corrector.c and adaptive.c. */
 #include "solver.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/private/solver.h"
+
 const orw_option orw_solver_options[] = {
-    {"solver.kind", ORW_CHOICE, "", "midpoint", 0, 0, "euler|midpoint|heun|ab2|ab3|adaptive",
+    {"solver.kind", ORW_CHOICE, "", "midpoint", 0, 0, "euler|midpoint|heun|ab2|ab3|adaptive|abm",
      "ODE solver. Midpoint and heun evaluate the network twice per step; ab2 and ab3 (Adams-Bashforth) once, plus once "
-     "at the start. Few Euler steps lose variance round after round",
+     "at the start; abm (a predictor-corrector on unequal steps, the best for photographs) once. Few Euler steps lose "
+     "variance round after round",
      ORW_STAGE_EVALUATE},
     {"solver.steps", ORW_INT, "steps", "8", 1, 10000, NULL,
      "steps from t = 0 to t = 1; adaptive: the first step tried is 1 / steps", ORW_STAGE_EVALUATE},
@@ -40,23 +43,25 @@ const orw_option orw_solver_options[] = {
 
 orw_status orw_solver_parse(const char *name, int steps, orw_solver *solver) {
     static const char *const names[] = {
-        [ORW_EULER] = "euler", [ORW_MIDPOINT] = "midpoint", [ORW_HEUN] = "heun",
-        [ORW_AB2] = "ab2",     [ORW_AB3] = "ab3",           [ORW_ADAPTIVE] = "adaptive"};
+        [ORW_EULER] = "euler", [ORW_MIDPOINT] = "midpoint", [ORW_HEUN] = "heun", [ORW_AB2] = "ab2",
+        [ORW_AB3] = "ab3",     [ORW_ADAPTIVE] = "adaptive", [ORW_ABM] = "abm"};
     if (steps < 1) return orw_error(ORW_ERR_INPUT, "solver steps: found %d, expected at least 1", steps);
     for (int kind = 0; kind < (int)(sizeof names / sizeof *names); kind++)
         if (strcmp(name, names[kind]) == 0) {
             *solver = (orw_solver){(orw_solver_kind)kind, steps, ORW_TOLERANCE, 1, 0};
             return ORW_OK;
         }
-    return orw_error(ORW_ERR_INPUT, "solver: found '%s', expected euler, midpoint, heun, ab2, ab3 or adaptive", name);
+    return orw_error(ORW_ERR_INPUT, "solver: found '%s', expected euler, midpoint, heun, ab2, ab3, abm or adaptive",
+                     name);
 }
 
 static orw_status check_steps(const orw_solver *solver, double shift) {
     if (shift == 1 || (solver->kind != ORW_AB2 && solver->kind != ORW_AB3)) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT,
-                     "solver.kind: ab2 and ab3 take equal steps, but the times have shift %g; expected euler, midpoint "
-                     "or heun, or solver.shift = 1",
-                     shift);
+    return orw_error(
+        ORW_ERR_INPUT,
+        "solver.kind: ab2 and ab3 take equal steps, but the times have shift %g; expected euler, midpoint, "
+        "heun or abm, or solver.shift = 1",
+        shift);
 }
 
 orw_status orw_solver_from_config(const orw_config *config, orw_solver *solver) {
@@ -118,14 +123,28 @@ static double shift_of(const orw_solver *solver, const orw_network *network) {
     return solver->shift > 0 ? solver->shift : orw_network_shift(network);
 }
 
+static double shifted_time(double shift, double noise_level) {
+    return 1 - shift * noise_level / (1 + (shift - 1) * noise_level);
+}
+
 /* Diffusers' FlowMatchEulerDiscreteScheduler: noise levels from 1 to the smallest that training has (shifted, too),
  * equally spaced, all of them shifted, and from the last one to 0. */
 double orw_solver_time(const orw_solver *solver, const orw_network *network, int k) {
     const double shift = shift_of(solver, network), least = shift * 1e-3 / (1 + (shift - 1) * 1e-3);
+    if (solver->kind == ORW_ABM) return k ? shifted_time(shift, 1 - orw_corrector_time(k, solver->steps)) : 0;
     if (shift == 1) return (double)k / solver->steps;
     if (k == solver->steps) return 1;
     const double u = solver->steps > 1 ? 1 + (least - 1) * k / (solver->steps - 1) : 1;
-    return 1 - shift * u / (1 + (shift - 1) * u);
+    return shifted_time(shift, u);
+}
+
+double orw_solver_evaluations(const orw_solver *solver, const orw_network *network, double until) {
+    enum { ADAPTIVE = 100 }; /* usual at the default tolerance */
+    int steps = 0;
+    if (solver->kind == ORW_ADAPTIVE) return ADAPTIVE * until;
+    while (steps < solver->steps && orw_solver_time(solver, network, steps) < until) steps++;
+    if (solver->kind == ORW_MIDPOINT || solver->kind == ORW_HEUN) return 2.0 * steps;
+    return steps + (steps > 0 && (solver->kind == ORW_AB2 || solver->kind == ORW_AB3));
 }
 
 orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float *x, float *work) {
@@ -135,7 +154,8 @@ orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float
     const double half = equal ? (k + 0.5) / solver->steps : (t + next) / 2;
     const float h = (float)(equal ? 1.0 / solver->steps : next - t);
     ORW_CALL(check_steps(solver, shift_of(solver, network)));
-    if (k == 0) ORW_CALL(orw_flow_begin(flow, next));
+    /* The corrector averages v at both ends of the first step, so the first value stands for half of that step. */
+    if (k == 0) ORW_CALL(orw_flow_begin(flow, solver->kind == ORW_ABM ? next / 2 : next));
     switch (solver->kind) {
     case ORW_EULER:
         return advance(flow, t, h, x, x, x);
@@ -147,13 +167,15 @@ orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float
     case ORW_AB2:
     case ORW_AB3:
         return multistep(flow, solver->kind == ORW_AB3 ? 3 : 2, k, solver->steps, x, work);
+    case ORW_ABM:
+        return orw_corrector_step(flow, solver, k, x, work);
     case ORW_ADAPTIVE:
         break;
     }
     return orw_error(ORW_ERR_INTERNAL, "solver kind %d has no steps of its own", (int)solver->kind);
 }
 
-static orw_status solve_equal_steps(orw_flow *flow, const orw_solver *solver, float *x) {
+static orw_status solve_fixed_steps(orw_flow *flow, const orw_solver *solver, float *x) {
     float *work = malloc((flow->count + 1) * sizeof *work);
     if (!work) return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", flow->batch);
     orw_status status = ORW_OK;
@@ -167,7 +189,7 @@ orw_status orw_solve(const orw_field *field, orw_tape *tape, const orw_solver *s
     orw_flow flow;
     ORW_CALL(orw_flow_open(field, tape, batch, conditions, solver->guidance, &flow));
     orw_status status =
-        solver->kind == ORW_ADAPTIVE ? orw_solve_adaptive(&flow, solver, x) : solve_equal_steps(&flow, solver, x);
+        solver->kind == ORW_ADAPTIVE ? orw_solve_adaptive(&flow, solver, x) : solve_fixed_steps(&flow, solver, x);
     if (evaluations) *evaluations += flow.evaluations;
     orw_flow_close(&flow);
     return status;

@@ -16,9 +16,9 @@ typedef struct orw_flow {
     size_t count;        /* batch * D */
     int64_t evaluations; /* made so far, summed over samples */
     float *times;        /* [batch] */
-    float *past;         /* [2, count]: v at the steps before, of rules that use it again; NULL: no step made yet */
-    double earliest;     /* v at an earlier t is taken at this one, where the path's noise has got by then */
-    float *later;        /* [count]: that point; NULL while `earliest` is 0 */
+    float *past;     /* [2 or 4, count]: v at the steps before, of rules that use it again; NULL: no step made yet */
+    double earliest; /* v at an earlier t is taken at this one, where the path's noise has got by then */
+    float *later;    /* [count]: that point; NULL while `earliest` is 0 */
 } orw_flow;
 orw_status orw_flow_open(const orw_field *field, orw_tape *tape, int batch, const int *conditions, double guidance,
                          orw_flow *flow);
@@ -29,10 +29,14 @@ orw_status orw_flow_begin(orw_flow *flow, double first_step);
 const float *orw_flow_velocity(orw_flow *flow, double t, const float *x);
 
 /* Step k of a solver with steps of its own, x[count] in place; work[count]. Rules that use v again: one step after the
- * other. */
+ * other, with the same `work`. */
 orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float *x, float *work);
 /* The time before step k = 0 .. steps of a solver with steps of its own. */
 double orw_solver_time(const orw_solver *solver, const orw_network *network, int k);
+/* The same two for ORW_ABM, the time before any shift. x is the predicted point, `corrected` that of the step before.
+ */
+orw_status orw_corrector_step(orw_flow *flow, const orw_solver *solver, int k, float *x, float *corrected);
+double orw_corrector_time(int k, int steps);
 orw_status orw_solve_adaptive(orw_flow *flow, const orw_solver *solver, float *x);
 
 /* x at t = the time before step `step`; keep, gain and deviation of a step. Nothing where the rollout has no room. */
