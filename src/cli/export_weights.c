@@ -9,6 +9,7 @@
 #include "images.h"
 #include "orw/imported.h"
 #include "orw/labels.h"
+#include "orw/private/blend.h"
 
 static const char usage[] =
     "usage: orw export-weights MODEL.h5 OUT.safetensors [--adapters | --peft | --merge] [--config CONFIG.json] [--base "
@@ -119,6 +120,7 @@ static orw_status export_weights(const request *r) {
         return orw_error(ORW_ERR_INPUT, "%s: not together with %s", r->adapters ? "--adapters" : "--peft",
                          r->merge ? "--merge" : "--peft");
     ORW_CALL(orw_model_load_on(r->path, r->base, &network, &values, digest));
+    ORW_TRY(status, orw_network_check_exportable(network, r->path), done);
     ORW_TRY(status, check_adapters(r, network), done);
     ORW_TRY(status, orw_dictionary_create(&provenance), done);
     ORW_TRY(status, orw_dictionary_create(&metadata), done);

@@ -104,6 +104,10 @@ const orw_option orw_finetune_options[] = {
      "diffusion models only: the loss is weighted by t so that an error of the network counts at most this many times; "
      "for predicted noise the weight is min(1, gain t)^2",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.blend_until", ORW_REAL, "", "0", 0, 1, NULL,
+     "diffusion models only: before this t the policy is v_ref + (t / blend_until)^2 (v - v_ref), so that the "
+     "optimiser's noise does not tint the samples; 0.25 suits photographs. Such a policy cannot be exported. 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.clamp", ORW_BOOL, "", "false", 0, 0, NULL,
      "cut the pixels of training samples off at black and white, -1 and 1, before they are scored and learnt, as the "
      "authors' code does",

@@ -1,5 +1,7 @@
 /* cost.c - what a run and an evaluation cost, by their counts of each kind of step (orw/private/cost.h). */
 #include "orw/private/cost.h"
+#include "orw/private/blend.h"
+#include "orw/private/solver.h"
 
 #include <limits.h>
 #include <math.h>
@@ -145,12 +147,11 @@ static orw_status time_metrics(trial *self, int count, double *seconds) {
 
 /* ---------------------------------------------------------------- counts ---------------------------------------- */
 
-/* Of the network, for one sample. */
-static double evaluations_of(const orw_solver *solver) {
-    enum { ADAPTIVE = 100 }; /* usual at the default tolerance */
-    if (solver->kind == ORW_ADAPTIVE) return ADAPTIVE;
-    if (solver->kind == ORW_MIDPOINT || solver->kind == ORW_HEUN) return 2.0 * solver->steps;
-    return solver->steps + (solver->kind != ORW_EULER);
+/* Forward passes that draw one sample. A blended policy asks its reference, too. */
+static double passes_of(const trial *self, const orw_solver *solver) {
+    const orw_network *network = self->setup->network;
+    return orw_solver_evaluations(solver, network, 1) +
+           orw_solver_evaluations(solver, network, orw_network_blend_until(network));
 }
 
 static int piece_of(const trial *self, const char *key) {
@@ -173,7 +174,7 @@ static orw_status add_evaluations(trial *self, double times, double trajectories
     ORW_CALL(orw_solver_from_config(self->config, &solver));
     ORW_CALL(time_units(self, piece, 0, &each));
     ORW_CALL(time_metrics(self, count, &metrics));
-    const double draw = evaluations_of(&solver) * each.forward.seconds;
+    const double draw = passes_of(self, &solver) * each.forward.seconds;
     const double follow = 3.0 * (solver.kind == ORW_ADAPTIVE ? 100 : solver.steps) * each.forward.seconds;
     const double rest = 2 * each.forward.seconds + each.decode.seconds + each.trained + each.watched;
     orw_costing->divided += times * (count * (draw + rest) + metrics) + trajectories * count * follow;
@@ -199,14 +200,15 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     orw_sampler sampler;
     ORW_CALL(orw_choose_sampler(setup, &sampler));
     ORW_CALL(time_units(self, piece, shard, &each));
-    const double draw = evaluations_of(&sampler.solver) * each.forward.seconds,
+    const double draw = passes_of(self, &sampler.solver) * each.forward.seconds,
                  score = each.decode.seconds + each.trained;
     const double weigh = 2.0 * method->ratio_points * each.forward.seconds;
     const int prompts = orw_asks_for(config, "finetune.relabel") ? setup->conditions.count : 1;
     orw_costing->divided += rounds * batch * (draw + score + weigh);
     orw_costing->uncounted += (rounds * batch * prompts + (local ? updates * learnt : 0)) * each.own[0];
     add_pieces(piece, fmax(draw, fmax(score, weigh)));
-    const double learn = each.train.seconds + fixed * each.forward.seconds + (local ? score : 0);
+    const double learn = each.train.seconds + (fixed + orw_network_blend_until(setup->network)) * each.forward.seconds +
+                         (local ? score : 0);
     const double D = (double)self->set.batch->D, image = self->set.images ? (double)orw_image_size(setup) : 0;
     const double rollout = method->point == ORW_POINT_PATH ? 0 : (sampler.solver.steps + 1) * D;
     /* A checkpoint holds the rollouts a second time. */

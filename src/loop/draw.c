@@ -90,7 +90,8 @@ static orw_status turn_conditions(orw_finetune_state *state) {
 orw_status orw_finetune_draw(orw_finetune_state *state) {
     ORW_CALL(turn_conditions(state));
     orw_pace_begin(&state->pace, "round", state->round + 1);
-    orw_sample_set_begin(&state->samples, &state->behaviour.field, ORW_PURPOSE_DRAW, (int)state->round);
+    const orw_field *policy = state->behaviour.moved ? &state->behaviour.field : &state->reference;
+    orw_sample_set_begin(&state->samples, policy, ORW_PURPOSE_DRAW, (int)state->round);
     ORW_CALL(orw_finetune_take_up(state, &state->samples));
     const bool cached = !state->behaviour.moved && orw_cache_applies(&state->samples);
     bool found = false;

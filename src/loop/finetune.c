@@ -4,6 +4,9 @@
 #include <string.h>
 
 #include "finetune.h"
+#include "orw/diffusion.h"
+#include "orw/local.h"
+#include "orw/private/blend.h"
 #include "orw/private/cost.h"
 
 /* At fresh t and x0 each. */
@@ -67,7 +70,7 @@ static orw_status loop(orw_finetune_state *state) {
     return ORW_OK;
 }
 
-orw_status orw_finetune(const orw_finetune_setup *setup) {
+static orw_status run(const orw_finetune_setup *setup) {
     orw_place_state found;
     orw_finetune_state state;
     if (orw_costing) return orw_cost_add_run(setup, false);
@@ -82,4 +85,24 @@ orw_status orw_finetune(const orw_finetune_setup *setup) {
     if (status == ORW_OK) status = orw_work_finish(&state.work, "policy.h5", setup->network, state.behaviour.average);
     orw_finetune_close(&state);
     return status;
+}
+
+/* *blended stays NULL where the policy's network is the base model's. A base model that is blended already needs no
+ * third network: whatever fine-tuning changes in it is damped by the same factor. */
+static orw_status blend(const orw_finetune_setup *setup, orw_network **blended) {
+    const double until = orw_number_of(setup->place->config, "finetune.blend_until");
+    const double own = orw_network_blend_until(setup->network);
+    if (until == 0 || (float)until == (float)own || !orw_network_is_diffusion(setup->network)) return ORW_OK;
+    if (own == 0) return orw_network_blend(setup->network, setup->reference, until, blended);
+    return orw_error(ORW_ERR_INPUT,
+                     "finetune.blend_until: found %g, expected %g, which the base model was fine-tuned with", until,
+                     own);
+}
+
+orw_status orw_finetune(const orw_finetune_setup *setup) {
+    ORW_LOCAL(orw_network_destroy) orw_network *blended = NULL;
+    orw_finetune_setup policy = *setup;
+    ORW_CALL(orw_comm_agree(setup->place->comm, blend(setup, &blended)));
+    if (blended) policy.network = blended;
+    return run(&policy);
 }

@@ -148,8 +148,9 @@ typedef struct orw_finetune_state {
     const orw_finetune_setup *setup;
     const orw_comm *comm;
     orw_sampler sampler;
-    orw_time_law time; /* of the loss; the distance to v_ref is measured at uniform t */
-    orw_field field;   /* v */
+    orw_time_law time;   /* of the loss; the distance to v_ref is measured at uniform t */
+    orw_field field;     /* v */
+    orw_field reference; /* v_ref */
     orw_behaviour behaviour;
     orw_baseline baseline;
     orw_engine *engine;

@@ -150,6 +150,7 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
     *state = (orw_finetune_state){.setup = setup,
                                   .comm = setup->place->comm,
                                   .field = {setup->network, NULL},
+                                  .reference = {setup->network, setup->reference},
                                   .time = orw_time_law_read(config, "finetune"),
                                   .behaviour = {.field = {setup->network, NULL},
                                                 .decay = orw_config_real(config, "behaviour.ema"),

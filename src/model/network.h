@@ -67,6 +67,8 @@ struct orw_network {
     orw_prompts prompts;      /* what conditions are rows of; borrowed; count 0: none */
     orw_network *autoencoder; /* that a flow in latents carries; NULL: none */
     int autoencoder_first;    /* number of the first of its parameters among the flow's */
+    double blend_until;       /* before this t, v is blended with that of a reference that it carries; 0: never */
+    int reference_first;      /* number of the first of the reference's parameters */
     orw_columns *columns;     /* that a flow of a table's rows carries; NULL: none */
     orw_status status;        /* first failure while adding parameters: checked once, when the network is built */
     void *plan;
@@ -113,6 +115,16 @@ orw_status orw_labels_add(orw_network *network, const orw_dictionary *given, con
                           orw_labels *labels);
 /* e[B, width] plus what the samples' labels add to it. */
 orw_tensor *orw_pass_labels(const orw_pass *pass, const orw_labels *labels, const orw_input *in, orw_tensor *e);
+
+/* ---- a diffusion model blended with its reference (diffusion/blend.c) ---- */
+
+#define ORW_BLEND_KEY        "blend_until"
+#define ORW_REFERENCE_PREFIX "reference." /* of its parameters */
+/* Where the description has that key: a frozen copy of every parameter so far. */
+orw_status orw_blend_add_reference(orw_network *network, const orw_dictionary *given);
+/* `velocity` of the pass, blended with that of the reference if there is one. No gradient flows through the latter. */
+typedef orw_tensor *(*orw_velocity_pass)(const orw_pass *pass, const orw_input *in);
+orw_tensor *orw_blend_velocity(const orw_pass *pass, const orw_input *in, orw_velocity_pass velocity);
 
 /* ---- descriptions: read a key, check its range, enter it in the canonical description ---- */
 

@@ -94,7 +94,17 @@ orw_status orw_network_give_texts(const orw_network *network, const float *value
     float *centre = numbers(*given, *given_values, ORW_TEXTS_CENTRE);
     if (!orw_network_has_texts(network)) find_centre(texts, centre);
     standardise(texts, centre, length, numbers(*given, *given_values, ORW_TEXTS_VECTORS));
+    if (network->blend_until > 0)
+        standardise(texts, centre, length, numbers(*given, *given_values, ORW_REFERENCE_PREFIX ORW_TEXTS_VECTORS));
     return ORW_OK;
+}
+
+static void fold(const orw_network *network, const float *values, const orw_parameter *table, float *plain_values) {
+    const float *vectors = numbers(network, values, ORW_TEXTS_VECTORS), *map = numbers(network, values, ORW_TEXTS_MAP);
+    const int labels = table->shape[0], row = table->shape[1];
+    const int width = network->parameter[orw_network_find(network, ORW_TEXTS_VECTORS)].shape[1];
+    orw_gemm(false, true, labels, row, width, 1, vectors, width, map, width, 0, orw_parameter_data(table, plain_values),
+             row);
 }
 
 orw_status orw_network_fold_texts(const orw_network *network, const float *values, orw_network **plain,
@@ -107,9 +117,9 @@ orw_status orw_network_fold_texts(const orw_network *network, const float *value
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) orw_dictionary_remove(description, keys[i]);
     ORW_CALL(remake(network, values, description, plain, plain_values));
     const int first = orw_network_find(network, ORW_TEXTS_VECTORS); /* the table stands in its place */
-    const orw_parameter *table = &(*plain)->parameter[first];
-    const float *vectors = numbers(network, values, ORW_TEXTS_VECTORS), *map = numbers(network, values, ORW_TEXTS_MAP);
-    const int labels = table->shape[0], row = table->shape[1], width = network->parameter[first].shape[1];
-    orw_gemm(false, true, labels, row, width, 1, vectors, width, map, width, 0, *plain_values + table->offset, row);
+    fold(network, values, &(*plain)->parameter[first], *plain_values);
+    if (network->blend_until > 0)
+        fold(network, network->parameter[network->reference_first].held,
+             &(*plain)->parameter[(*plain)->reference_first + first], *plain_values);
     return ORW_OK;
 }

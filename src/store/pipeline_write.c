@@ -1,6 +1,7 @@
 /* pipeline_write.c - a unet2d as the folder of a pipeline of diffusers. */
 #include "orw/diffusion.h"
 #include "orw/local.h"
+#include "orw/private/blend.h"
 #include "pipeline_config.h"
 
 #include <errno.h>
@@ -93,6 +94,7 @@ orw_status orw_pipeline_save(const char *folder, const orw_network *network, con
             ORW_ERR_INPUT,
             "%s: a folder is written for a diffusion model (unet2d), but this is a %s; expected a file's name", folder,
             orw_network_kind(network));
+    ORW_CALL(orw_network_check_exportable(network, folder));
     while (length > 1 && folder[length - 1] == '/') length--;
     for (int i = 0; i < ENTRIES; i++)
         if (snprintf(path[i], ORW_OUTPUT, "%.*s.partial%s", length, folder, entries[i]) >= ORW_OUTPUT)

@@ -121,7 +121,7 @@ orw_tensor *orw_scale_samples(orw_tape *tape, orw_tensor *x, const float *factor
     return orw_multiply(tape, x, spread(tape, x, factor));
 }
 
-static orw_tensor *forward(const orw_pass *pass, const orw_input *in) {
+static orw_tensor *velocity(const orw_pass *pass, const orw_input *in) {
     const unet2d *u = pass->network->plan;
     orw_tape *tape = pass->tape;
     const size_t batch = (size_t)in->x->shape[0];
@@ -138,6 +138,10 @@ static orw_tensor *forward(const orw_pass *pass, const orw_input *in) {
     if (u->centres) x = orw_add(tape, x, spread(tape, x, shift));
     orw_tensor *predicted = orw_scale_samples(tape, predict(pass, u, x, embed(pass, u, in, at)), gain);
     return orw_add(tape, orw_scale_samples(tape, in->x, keep), predicted);
+}
+
+static orw_tensor *forward(const orw_pass *pass, const orw_input *in) {
+    return orw_blend_velocity(pass, in, velocity);
 }
 
 const orw_architecture orw_unet2d = {"unet2d", orw_unet2d_keys, orw_unet2d_build, forward, orw_unet2d_destroy, false,

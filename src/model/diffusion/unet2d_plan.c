@@ -37,6 +37,7 @@ const char *const orw_unet2d_keys[] = {"height",
                                        "num_classes",
                                        ORW_LABEL_KEYS,
                                        ORW_SCHEDULE_KEYS,
+                                       ORW_BLEND_KEY,
                                        NULL};
 
 enum { WIDEST = 8192, NAME = 80 };
@@ -277,7 +278,7 @@ orw_status orw_unet2d_build(orw_network *network, const orw_dictionary *given) {
     for (int i = 0; i < b.levels; i++) add_block(&b, true, i);
     u->norm_out = orw_network_add_norm(network, "conv_norm_out", b.width);
     u->conv_out = orw_network_add_conv3x3(network, "conv_out", b.width, b.outputs, ORW_INIT_UNIFORM);
-    return ORW_OK;
+    return orw_blend_add_reference(network, given);
 }
 
 void orw_unet2d_destroy(void *plan) {

@@ -1,0 +1,50 @@
+# shellcheck shell=sh
+# blend.t - a policy of finetune.blend_until is resumed, moved, sampled and fine-tuned again; export says why it cannot be.
+. "$ORW_ROOT/tests/tap.sh"
+orw=$BUILD/bin/orw
+cp -r "$ORW_ROOT/tests/diffusion/noise" model
+cat > tiny.conf << END
+reward = brightness
+data.set = none
+base.init = ./model
+solver.kind = abm
+solver.steps = 5
+parallel.shards = 2
+evaluate.count = 8
+checkpoint.keep = true
+[finetune]
+rounds = 4
+batch = 8
+blend_until = 0.25
+[run.main]
+method = orw
+alpha = 0.5
+seed = 1
+END
+folder=finetune/runs/orw-alpha0.5-seed1
+tune() { "$BUILD/bin/finetune" tiny.conf --quiet "$@"; }
+digest() { "$orw" info "$1" | sed -n 's/.*digest //p'; }
+
+tune --out whole 2> log
+whole=$(digest whole/$folder/policy.h5)
+tune --out halves --set finetune.rounds=2 2> log
+# shellcheck disable=SC2086 # a command with its options
+$ORW_MPIRUN -n 2 "$BUILD/bin/finetune" tiny.conf --quiet --out halves --extend 2> log
+is "$(digest halves/$folder/policy.h5)" "${whole:-none}" "resumed on two ranks, it has the bits of one run"
+like "$("$orw" info whole/$folder/policy.h5)" 'blend_until.*0\.25' "the policy says that it is blended"
+
+"$orw" sample whole/$folder/policy.h5 here.npy --count 2 --solver abm 2> log
+mv whole/$folder/policy.h5 moved.h5
+rm -r model whole halves
+"$orw" sample moved.h5 there.npy --count 2 --solver abm 2> log && cmp here.npy there.npy
+report $? "it draws the same without its run and its base model"
+
+for target in exported/ exported.safetensors; do
+    fails 'finetune.blend_until = 0' "export to $target names the setting that allows it" "$orw" export-weights moved.h5 $target
+done
+is "$(echo exported*)" 'exported*' "and writes nothing"
+
+run tune --out again --set base.init=./moved.h5
+is "$status" 0 "it can be a base model $err"
+fails 'finetune.blend_until.*0\.5.*0\.25' "but not with another blend" tune --out other --set base.init=./moved.h5 --set finetune.blend_until=0.5
+done_testing

@@ -1,0 +1,114 @@
+/* test_blend.c - a blended network against two plain ones: velocity, gradient, its file, and new prompts. */
+#include <math.h>
+#include <string.h>
+
+#include "../model/support.h"
+#include "../tap.h"
+#include "orw/diffusion.h"
+#include "orw/flow.h"
+#include "orw/labels.h"
+#include "orw/local.h"
+#include "orw/private/blend.h"
+#include "orw/store.h"
+
+enum { B = 5, D = 2 * 4 * 4 };
+static const char tiny[] = "kind=unet2d in_channels=2 height=4 width=4 block_out_channels=8 norm_num_groups=2 "
+                           "down_block_types=DownBlock2D up_block_types=UpBlock2D";
+/* Early and late samples in turn, so that a wrong row shows. g = min(1, 4 t)^2. */
+static const float t[B] = {0.6f, 0.125f, 0.25f, 0.05f, 0.2f}, g[B] = {1, 0.25f, 1, 0.04f, 0.64f};
+static const int labels[B] = {0, 2, 1, 1, -1};
+static float x[B * D];
+
+static void velocity(orw_tape *tape, orw_field field, float *v) {
+    if (!run(field.network, tape, field.values, B, x, t, labels, v)) abort();
+}
+
+static bool is_blend(orw_tape *tape, orw_field blended, orw_field tuned, orw_field reference) {
+    float v[B * D], v_net[B * D], v_ref[B * D];
+    velocity(tape, blended, v);
+    velocity(tape, tuned, v_net);
+    velocity(tape, reference, v_ref);
+    for (int i = 0; i < B * D; i++)
+        if (!(fabsf(v[i] - v_ref[i] - g[i / D] * (v_net[i] - v_ref[i])) < 1e-3f)) return false;
+    return true;
+}
+
+/* Of the sum of factor[i] <x_i, v_i>. The caller frees. */
+static float *gradient_of(orw_tape *tape, orw_field field, const float *factor) {
+    float *gradient = orw_network_values(field.network);
+    orw_tape_begin(tape, true);
+    orw_tensor *v = orw_field_velocity(&field, tape, gradient, B, t, x, labels);
+    if (factor) v = orw_scale_samples(tape, v, factor);
+    if (orw_tape_backward(tape, orw_weighted_sum(tape, orw_reshape(tape, v, 1, (int[]){B * D}), x), 1) != ORW_OK)
+        abort();
+    return gradient;
+}
+
+static void check_gradient(orw_tape *tape, const orw_network *blended, orw_field plain, const char *where) {
+    ORW_LOCAL(orw_free) float *found = gradient_of(tape, (orw_field){blended, plain.values}, NULL);
+    ORW_LOCAL(orw_free) float *expected = gradient_of(tape, plain, g);
+    double error = 0, size = 0;
+    for (size_t i = 0; i < orw_network_size(blended); i++)
+        error += fabsf(found[i] - expected[i]), size += fabsf(expected[i]);
+    ok(error < 1e-5 * size, "%s the gradient is g times the network's", where);
+}
+
+static void check_file(orw_tape *tape, orw_field blended) {
+    ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = description_of("program=test");
+    ORW_LOCAL(orw_free) float *values = NULL;
+    float before[B * D], after[B * D];
+    if (orw_model_save("blended.h5", blended.network, blended.values, about) != ORW_OK ||
+        orw_model_load("blended.h5", &network, &values, NULL) != ORW_OK)
+        abort();
+    velocity(tape, blended, before);
+    velocity(tape, (orw_field){network, values}, after);
+    ok(memcmp((char *)before, (char *)after, sizeof before) == 0, "its file alone gives the same bits");
+}
+
+static void check_cost(orw_tape *tape, orw_field blended, orw_field reference) {
+    float v[B * D];
+    velocity(tape, reference, v);
+    const double plain = orw_tape_operations(tape);
+    velocity(tape, blended, v);
+    ok(fabs(orw_tape_operations(tape) / plain - 1.6) < 1e-6, "the reference is asked for the three early samples only");
+    velocity(tape, (orw_field){blended.network, reference.values}, v);
+    ok(orw_tape_operations(tape) == plain, "and v_ref itself takes one pass");
+}
+
+static void check_texts(orw_tape *tape, const orw_field fields[3]) {
+    static const float unit[] = {1, 0, 0, 1, -0.6f, 0.8f, 0, -1};
+    const orw_text_vectors texts = {.count = 4, .width = 2, .length = 1, .unit = unit, .encoder = "e"};
+    orw_network *network[4];
+    orw_field given[4];
+    for (int i = 0; i < 4; i++) {
+        if ((i < 3 ? orw_network_give_texts(fields[i].network, fields[i].values, &texts, &network[i], &given[i].values)
+                   : orw_network_fold_texts(network[0], given[0].values, &network[i], &given[i].values)) != ORW_OK)
+            abort();
+        given[i].network = network[i];
+    }
+    ok(is_blend(tape, given[0], given[1], given[2]), "new prompts reach the reference, too");
+    ok(is_blend(tape, given[3], given[1], given[2]), "also as class labels");
+    for (int i = 0; i < 4; i++) free(given[i].values), orw_network_destroy(&network[i]);
+}
+
+int main(void) {
+    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
+    ORW_LOCAL(orw_network_destroy) orw_network *plain = build(tiny, "num_classes=3 text_width=2 text_encoder=e");
+    ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
+    ORW_LOCAL(orw_free) float *base = random_values(plain, 1, 0.2f), *values = random_values(plain, 2, 0.2f);
+    const orw_parameter *centre = orw_network_parameter(plain, orw_network_find(plain, "texts.centre"));
+    orw_parameter_read(centre, base, 0, centre->count, orw_parameter_data(centre, values)); /* it is never trained */
+    orw_stream stream = orw_stream_open(1, ORW_PURPOSE_TEST, 0, 0);
+    orw_stream_normals(&stream, x, sizeof x / sizeof *x);
+    if (orw_tape_create(&tape) != ORW_OK || orw_network_blend(plain, base, 0.25, &network) != ORW_OK) abort();
+    const orw_field blended = {network, values}, tuned = {plain, values}, reference = {plain, base};
+    ok(is_blend(tape, blended, tuned, reference), "v = v_ref + g (v_net - v_ref)");
+    ok(!is_blend(tape, tuned, tuned, reference), "which is not v_net");
+    check_gradient(tape, network, tuned, "away from the reference");
+    check_gradient(tape, network, reference, "at the reference");
+    check_file(tape, blended);
+    check_cost(tape, blended, reference);
+    check_texts(tape, (orw_field[]){blended, tuned, reference});
+    return done_testing();
+}
