@@ -13,7 +13,7 @@ enum { PREDICTOR = 3, CORRECTOR = 4 }; /* velocities that each uses */
 /* The flow of N(0, s^2) bends where (1 - t) / t = s. The mean colour of a photograph (s near 15) therefore needs short
  * steps at the start, and its fine detail (s near 0.02) at the end. A larger END_POWER overshoots that detail, which
  * training on the samples would amplify into grain. */
-static const double START_POWER = 1.5, END_POWER = 1.87;
+static const double START_POWER = 1.5, END_POWER = 1.9;
 
 double orw_corrector_time(int k, int steps) {
     return 1 - pow(1 - pow((double)k / steps, START_POWER), END_POWER);

@@ -154,8 +154,8 @@ orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float
     const double half = equal ? (k + 0.5) / solver->steps : (t + next) / 2;
     const float h = (float)(equal ? 1.0 / solver->steps : next - t);
     ORW_CALL(check_steps(solver, shift_of(solver, network)));
-    /* The corrector averages v at both ends of the first step, so the first value stands for half of that step. */
-    if (k == 0) ORW_CALL(orw_flow_begin(flow, solver->kind == ORW_ABM ? next / 2 : next));
+    /* The corrector also uses v at the end of the first step, so a late start asks a third into it, not half. */
+    if (k == 0) ORW_CALL(orw_flow_begin(flow, solver->kind == ORW_ABM ? next * 2 / 3 : next));
     switch (solver->kind) {
     case ORW_EULER:
         return advance(flow, t, h, x, x, x);

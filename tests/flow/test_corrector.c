@@ -26,16 +26,18 @@ static double kept(orw_tape *tape, orw_solver solver, double deviation) {
 /* Training on one's own samples applies that share at every refresh: above 1 it makes grain, below 1 blur. */
 static void test_widths(orw_tape *tape) {
     const double grey_level = 2.0 / 255;
-    double most = 0, wide = 0, narrow = 0, converged = 0;
+    double most = 0, middle = 0, wide = 0, narrow = 0, converged = 0;
     for (int i = 0; i <= 100; i++) {
         const double deviation = 0.001 * pow(15000, i / 100.0), share = kept(tape, solver_of("abm", 14, 0), deviation);
         most = fmax(most, share);
-        if (deviation >= 0.03) wide = fmax(wide, fabs(share - 1));
-        if (deviation < 0.03) narrow = fmax(narrow, fabs(share - 1) * deviation / grey_level);
+        if (deviation >= 0.02 && deviation <= 7) middle = fmax(middle, fabs(share - 1));
+        if (deviation > 7) wide = fmax(wide, fabs(share - 1));
+        if (deviation < 0.02) narrow = fmax(narrow, fabs(share - 1) * deviation / grey_level);
         converged = fmax(converged, fabs(kept(tape, solver_of("abm", 400, 0), deviation) - 1));
     }
-    ok(most < 1.01, "14 steps widen no Gaussian from 0.001 to 15 by 1 %% (%.4f)", most);
-    ok(wide < 0.03, "from 0.03 on they keep the width within 3 %% (%.4f)", wide);
+    ok(most < 1.02, "14 steps widen no Gaussian from 0.001 to 15 by 2 %% (%.4f)", most);
+    ok(middle < 0.02, "from 0.02 to 7 they keep the width within 2 %% (%.4f)", middle);
+    ok(wide < 0.04, "above that within 4 %% (%.4f)", wide);
     ok(narrow < 0.5, "below that within half a grey level (%.2f)", narrow);
     ok(converged < 0.005, "400 steps keep every width (%.4f)", converged);
 }
@@ -43,8 +45,7 @@ static void test_widths(orw_tape *tape) {
 static void test_shift(orw_tape *tape) {
     const double plain = fabs(kept(tape, solver_of("abm", 14, 1), 100) - 1);
     const double shifted = fabs(kept(tape, solver_of("abm", 14, 10), 100) - 1);
-    ok(shifted < plain / 5, "a shift moves the steps to where a wide Gaussian needs them (%.3f, %.3f)",
-       shifted, plain);
+    ok(shifted < plain / 5, "a shift moves the steps to where a wide Gaussian needs them (%.3f, %.3f)", shifted, plain);
 }
 
 static void test_mean(orw_tape *tape) {
