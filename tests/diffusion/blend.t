@@ -23,7 +23,7 @@ seed = 1
 END
 folder=finetune/runs/orw-alpha0.5-seed1
 tune() { "$BUILD/bin/finetune" tiny.conf --quiet "$@"; }
-digest() { "$orw" info "$1" | sed -n 's/.*digest //p'; }
+digest() { "$orw" info "$1" | sed -n 's/.*parameters@xxh64 *//p'; }
 
 tune --out whole 2> log
 whole=$(digest whole/$folder/policy.h5)
