@@ -90,6 +90,7 @@ Options
   --only NAME      one experiment, a folder of experiments/
   --conf FILE      an experiment of your own in place of a profile; paths and results count from the current folder
   --run NAME       only this group of runs, or GROUP/NAME
+  --control        add each run's control, the same fine-tuning without a reward
   --out DIR        where results go (default results/PROFILE)
   --set KEY=VALUE  override a configuration key of every experiment that is run; may be repeated
   --rules N        with figures: judge by this version of the rules (default 5; 4 for older profiles and what releases up to 0.2.0 made)
@@ -128,6 +129,7 @@ parse_arguments() {
             --version) print_version "$me" || exit 2; exit 0 ;;
             --yes) yes=yes; continue ;;
             --published) published=yes; continue ;;
+            --control) options+=(--control); continue ;;
             --replaced) replaced=yes; continue ;;
             --quiet | -q) quiet=yes; options+=(--quiet); continue ;;
             --verbose | -v) options+=(--verbose); verbose=yes; continue ;;

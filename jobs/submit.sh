@@ -37,6 +37,7 @@ Options
   --out DIR          where results go (default results/PROFILE); job logs in DIR/jobs
   --set KEY=VALUE    override a configuration key of every experiment; may be repeated
   --run NAME         only this group of runs, or GROUP/NAME
+  --control          add each run's control, the same fine-tuning without a reward
   --partition NAME   instead of site.conf's
   --ranks N          ranks of one job instead of site.conf's
   --version          version and commit
@@ -80,6 +81,7 @@ parse_arguments() {
         case $argument in
             --help | -h) usage || exit 2; exit 0 ;;
             --version) print_version "$me" || exit 2; exit 0 ;;
+            --control) options+=(--control); continue ;;
             --dry-run) dry=yes; continue ;;
             --*=*) value=${argument#*=}; argument=${argument%%=*} ;;
             --only | --out | --set | --run | --partition | --ranks)

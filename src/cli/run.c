@@ -15,6 +15,7 @@ static const char usage[] =
     "Runs the experiment that the file describes, on several ranks with mpirun -n N in front.\n\n"
     "  --out DIR         results go to DIR/NAME, NAME being experiment.name (default: results)\n"
     "  --set KEY=VALUE   override a key; may be repeated\n"
+    "  --control         add each run's control, the same fine-tuning without a reward\n"
     "  --list            print a table of the runs and their state, and stop\n"
     "  --run WHICH       only this group, GROUP, or run, GROUP/NAME\n\n"
     "`orw run CONFIG --help` prints all options and keys.\n";

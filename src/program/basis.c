@@ -48,6 +48,14 @@ void orw_label_append(char *label, size_t capacity, const char *name, const char
     if (!whole) orw_append(label, capacity, "_%06x", (unsigned)(orw_digest(value, length, 0) & 0xffffff));
 }
 
+void orw_label_key(const orw_config *config, const char *key, const char *value, char label[256]) {
+    const char *dot = strchr(key, '.');
+    if (strcmp(key, "run.adapters") != 0)
+        orw_label_append(label, 256, dot && !orw_is_basis_key(config, key, value) ? dot + 1 : key, value);
+    else if (strcmp(value, "true") == 0)
+        orw_append(label, 256, "-lora");
+}
+
 static bool departs(const orw_config *common, const orw_config *config, const char *key) {
     const char *value = orw_config_raw(config, key);
     return strcmp(value, orw_config_raw(common, key)) != 0 && orw_is_basis_key(config, key, value);

@@ -36,12 +36,18 @@ typedef orw_status (*orw_member_body)(void *context, const orw_member *run);
 const char *orw_groups_wanted(const orw_config *config);
 enum { ORW_WANTED = 320 };
 bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]);
-/* orw_config_alias of [run.GROUP], run.seeds, run.only and sweep.KEY. */
+bool orw_groups_names(const orw_config *config, const char *name); /* is it one of those words? */
+/* orw_config_alias of [run.GROUP], run.seeds, run.only, run.controls and sweep.KEY. */
 orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken);
 /* After all --set: a group with by_request that they have changed counts as requested, and loses that line. */
 void orw_groups_request_changed(orw_config *config);
 /* body(context, run) for every run of every group. ORW_ERR_INPUT for a group that is wrong in itself. */
+orw_status orw_groups_declared(const orw_config *config, orw_member_body body, void *context);
+
+/* ---- controls.c */
+
+/* The same, with the controls that --control or run.controls adds. */
 orw_status orw_groups_each(const orw_config *config, orw_member_body body, void *context);
 /* The same for those that --run names. */
 orw_status orw_groups_chosen(const orw_config *config, orw_member_body body, void *context);
@@ -60,6 +66,8 @@ orw_status orw_basis_config(const orw_variant *variant, orw_config **config);
 /* Appends "-NAMEVALUE" to the label of a folder. A text or a list is made a word; one that loses much, its end and a
  * digest. */
 void orw_label_append(char *label, size_t capacity, const char *name, const char *value);
+/* The same for a key that a run sets. Keys of the basis, which come from many sections, have their full name there. */
+void orw_label_key(const orw_config *config, const char *key, const char *value, char label[256]);
 #define NAME_SIGNS "abcdefghijklmnopqrstuvwxyz0123456789_-"
 enum { ORW_WORD = 64, ORW_BASIS_NAME = sizeof((orw_variant *)0)->name };
 /* `name`: `sub` and the label of those keys that are not the common ones in `config` and reach what lies there. The
@@ -116,6 +124,9 @@ orw_status orw_own_write(const orw_program *program, const char *config_path);
 /* ---- run.c */
 
 bool orw_is_method(const char *name);
+/* Of what a run overrides, however the values are spelt and in whichever order. */
+unsigned long long orw_variant_digest(const orw_variant *variant);
+#define VARIANT_DIGEST(variant) ORW_FORMAT("%016llx", orw_variant_digest(variant))
 
 /* ---- locks.c */
 

@@ -36,7 +36,7 @@ orw_status orw_groups_alias(const void *unused, orw_config *config, const char *
     if (!begins_with(key, "run.")) return orw_sweep_axis(config, origin, key, value, taken);
     const char *group = key + strlen("run."), *dot = strchr(group, '.');
     char section[KEY] = "run";
-    *taken = dot || strcmp(group, "only") == 0 || strcmp(group, "seeds") == 0;
+    *taken = dot || orw_is_choice("only|seeds|controls", group);
     if (!*taken) return ORW_OK;
     if (strcmp(group, "seeds") == 0) return orw_config_assign(config, origin, "sweep.seeds", value);
     if (dot) {
@@ -215,19 +215,15 @@ static orw_status read_group(orw_config *groups, const orw_config_line *head, gr
 /* ---------------------------------------------------------------- its runs -------------------------------------- */
 
 /* The value at hand goes into the label of the run's folder, "-tau3", and into its name in the group unless the file
- * gives it to the whole group. Keys of the basis, which come from many sections, have their full name there. */
+ * gives it to the whole group. */
 static orw_status name_value(const orw_config *config, const list *of, const char *method, char label[256],
                              orw_member *run) {
-    const char *dot = strchr(of->key, '.'), *owner = orw_method_of_key(of->key), *part = label + strlen(label);
+    const char *owner = orw_method_of_key(of->key), *part = label + strlen(label);
     if (owner && strcmp(owner, method) != 0)
         return orw_error(ORW_ERR_INPUT,
                          "%s: found '%s=%s' for runs of %s, expected runs of %s alone, in a group of their own",
                          of->line.origin, of->key, of->value, method, owner);
-    if (strcmp(of->key, "run.adapters") != 0)
-        orw_label_append(label, 256, dot && !orw_is_basis_key(config, of->key, of->value) ? dot + 1 : of->key,
-                         of->value);
-    else if (strcmp(of->value, "true") == 0)
-        orw_append(label, 256, "-lora");
+    orw_label_key(config, of->key, of->value, label);
     if (strlen(label) > LONGEST_LABEL)
         return orw_error(ORW_ERR_INPUT, "%s: the group's keys make the name '%s%s', expected at most %d characters",
                          of->line.origin, method, label, LONGEST_LABEL);
@@ -249,13 +245,17 @@ bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]) {
     return length > 0;
 }
 
-static bool is_chosen(const orw_config *config, const orw_member *run) {
+bool orw_groups_names(const orw_config *config, const char *name) {
     char word[ORW_WANTED];
     for (const char *wanted = orw_groups_wanted(config); orw_groups_next_wanted(&wanted, word);)
-        if (strcmp(word, run->group) == 0 || strcmp(word, run->path) == 0 || strcmp(word, run->variant.name) == 0 ||
-            strcmp(word, run->alias) == 0)
-            return true;
-    return !*orw_groups_wanted(config) && !run->by_request;
+        if (strcmp(word, name) == 0) return true;
+    return false;
+}
+
+static bool is_chosen(const orw_config *config, const orw_member *run) {
+    if (!*orw_groups_wanted(config)) return !run->by_request;
+    return orw_groups_names(config, run->group) || orw_groups_names(config, run->path) ||
+           orw_groups_names(config, run->variant.name) || orw_groups_names(config, run->alias);
 }
 
 /* The group's value of a key, else the configuration's. */
@@ -299,7 +299,6 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
 typedef struct walk {
     const orw_config *config;
     orw_config *groups;
-    bool all; /* also the runs that are not chosen */
     orw_member_body body;
     void *context;
     orw_dictionary *chosen; /* the folders of the ordinary groups' chosen runs */
@@ -310,7 +309,7 @@ typedef struct walk {
 static orw_status visit_run(const walk *self, orw_member *run) {
     if (run->by_request && orw_dictionary_get(self->chosen, run->variant.name)) run->chosen = false;
     if (!run->by_request && run->chosen) ORW_CALL(orw_dictionary_set(self->chosen, run->variant.name, "yes"));
-    return self->all || run->chosen ? self->body(self->context, run) : ORW_OK;
+    return self->body(self->context, run);
 }
 
 static orw_status visit_groups(walk *self, bool by_request) {
@@ -334,22 +333,14 @@ static orw_status visit_groups(walk *self, bool by_request) {
     return ORW_OK;
 }
 
-static orw_status each(const orw_config *config, bool all, orw_member_body body, void *context) {
+orw_status orw_groups_declared(const orw_config *config, orw_member_body body, void *context) {
     ORW_LOCAL(orw_config_destroy) orw_config *groups = NULL;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *chosen = NULL;
     if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
     ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &groups));
     ORW_CALL(orw_sweep_translate(config, groups));
     ORW_CALL(orw_dictionary_create(&chosen));
-    walk self = {config, groups, all, body, context, chosen, 0};
+    walk self = {config, groups, body, context, chosen, 0};
     ORW_CALL(visit_groups(&self, false));
     return visit_groups(&self, true);
-}
-
-orw_status orw_groups_each(const orw_config *config, orw_member_body body, void *context) {
-    return each(config, true, body, context);
-}
-
-orw_status orw_groups_chosen(const orw_config *config, orw_member_body body, void *context) {
-    return each(config, false, body, context);
 }

@@ -11,7 +11,7 @@ typedef struct arguments {
     orw_program program;
     const char *config_path, *output, *run, *set;
     const char **sets; /* all values of --set, NULL behind the last */
-    bool help, markdown, print_config, runs, list, cost, identities, quiet, verbose;
+    bool help, markdown, print_config, runs, list, cost, control, identities, quiet, verbose;
 } arguments;
 
 #define AT(member) offsetof(arguments, member)
@@ -24,6 +24,8 @@ static const struct flag {
      "override a key; may be repeated (--set=KEY=VALUE and --out=DIR mean the same)"},
     {"--out", "", " DIR", AT(output), "results go to DIR/NAME, by the experiment's name (default: results)"},
     {"--run", "", " WHICH", AT(run), "only this group, GROUP, or run, GROUP/NAME; several with commas between"},
+    {"--control", "", "", AT(control),
+     "add each run's control without a reward, as the group no-reward (run.controls = true)"},
     {"--list", "", "", AT(list), "print a table of the runs and their state in DIR, and stop"},
     {"--cost", "", "", AT(cost),
      "time a few samples, print the seconds and memory that models and runs will take, and stop"},
@@ -112,6 +114,8 @@ static orw_status configure(orw_program *program, const arguments *found, const 
     if (found->config_path) ORW_CALL(orw_config_read(config, found->config_path));
     ORW_CALL(orw_sweep_of_one_run(config));
     for (const char **set = found->sets; *set; set++) ORW_CALL(orw_config_set(config, *set));
+    if (found->control)
+        ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "controls", "true", "--control", false}));
     if (found->run) ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "only", found->run, "--run", false}));
     ORW_CALL(orw_own_settle(program));
     ORW_CALL(orw_sweep_override(config));

@@ -69,6 +69,17 @@ bool orw_variant_starts_alike(const orw_variant *variant) {
     return true;
 }
 
+unsigned long long orw_variant_digest(const orw_variant *variant) {
+    const orw_dictionary *override = variant->override;
+    uint64_t sum = 0;
+    for (int i = 0; i < orw_dictionary_size(override); i++) {
+        const char *key, *value;
+        orw_dictionary_at(override, i, &key, &value);
+        if (strcmp(key, "run.group") != 0) sum += orw_digest(value, strlen(value), orw_digest(key, strlen(key), 0));
+    }
+    return sum;
+}
+
 void orw_variant_clear(orw_variant *variant) {
     orw_dictionary_destroy(&variant->override);
     orw_config_destroy(&variant->config);

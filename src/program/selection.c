@@ -14,17 +14,6 @@ typedef struct census {
     int chosen;
 } census;
 
-/* Of what a run overrides, however the values are spelt and in whichever order. */
-static unsigned long long digest_of(const orw_dictionary *override) {
-    uint64_t sum = 0;
-    for (int i = 0; i < orw_dictionary_size(override); i++) {
-        const char *key, *value;
-        orw_dictionary_at(override, i, &key, &value);
-        if (strcmp(key, "run.group") != 0) sum += orw_digest(value, strlen(value), orw_digest(key, strlen(key), 0));
-    }
-    return sum;
-}
-
 /* Whether there are prompts to relabel with is known only once the models are. */
 static orw_status check_minibatch(const orw_config *config) {
     ORW_LOCAL(orw_method_clear) orw_method method = {0};
@@ -39,7 +28,7 @@ static orw_status check_minibatch(const orw_config *config) {
 
 static orw_status check_run(void *context, const orw_member *run) {
     census *seen = context;
-    const char *folder = run->variant.name, *digest = ORW_FORMAT("%016llx", digest_of(run->variant.override)), *other;
+    const char *folder = run->variant.name, *digest = VARIANT_DIGEST(&run->variant), *other;
     ORW_CALL(orw_dictionary_set(seen->contents, orw_config_text(run->variant.config, "run.method"), "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->names, run->group, "%s", run->origin));
     ORW_CALL(orw_dictionary_set(seen->names, run->path, "%s", run->origin));

@@ -29,7 +29,8 @@ while (my $line = <STDIN>) {    ## no critic
         my $run = "$group-alpha$alpha-seed$seed";
         push @listed, [ $run, $group, $alpha, $seed, 'yes' ];
         put("$data/runs/$run/provenance.tsv", [ 'run.group', $group ], [ 'run.setting', $group ], [ 'run.method', $method ], [ 'run.alpha', $alpha ],
-            [ 'run.seed', $seed ], [ configuration => join '\n', map { "$_ = $keys{$_}" } sort keys %keys ]);
+            [ 'run.seed', $seed ], (map { /\A(\w+\.\w+)=(.*)/ ? [ "run.$1", $2 ] : () } @words),
+            [ configuration => join '\n', map { "$_ = $keys{$_}" } sort keys %keys ]);
         put("$data/runs/$run/evaluation.tsv", [ '# update', 'samples_scored', @names ], [ 0, 0, map { $columns{$_}[0] } @names ],
             [ 100, 6400, map { $columns{$_}[1] + ($seed - 2) * ($columns{$_}[2] // 0.001) } @names ]);
     }

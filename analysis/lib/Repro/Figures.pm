@@ -10,6 +10,7 @@ use File::Copy qw(copy);
 use File::Path qw(make_path);
 use List::Util qw(max min uniq);
 use POSIX ();
+use Repro::Controls qw(with_controls);
 use Repro::Export qw(call);
 use Repro::Measure qw(missing_column);
 use Repro::Panels qw(panel_of is_kind);
@@ -101,7 +102,7 @@ sub sheet {
 sub sheets_of {
     my ($at, $experiment, @rows) = @_;
     my @selectors = map { split ' ', $_->{samples} } @rows;
-    my @settings = uniq map { select_settings($experiment, $_) } grep { $_ ne 'base' } @selectors;
+    my @settings = with_controls($experiment, map { select_settings($experiment, $_) } grep { $_ ne 'base' } @selectors);
     my @labels = labels_of(@settings);
     my @bases = (grep { $_ eq 'base' } @selectors) ? uniq map { sheet($at, $_, 1) } @settings : ();
     @bases = $bases[0] if @bases && !grep { $_ eq '*' } @selectors;

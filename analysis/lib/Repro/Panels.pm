@@ -7,6 +7,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(min uniq);
+use Repro::Controls qw(is_control with_controls);
 use Repro::Measure qw(series values_of);
 use Repro::Rows qw(has_rows histograms most_moved rows_of);
 use Repro::Runs qw(select_settings);
@@ -30,7 +31,7 @@ sub described {
 sub styles_of {
     my @settings = @_;
     my ($next, %own) = (0, offline => 101, control => 102);
-    return map { delete $own{ $_->{first}{method} } // ++$next } @settings;
+    return map { delete $own{ is_control($_->{first}) ? 'control' : $_->{first}{method} } // ++$next } @settings;
 }
 
 sub over_seeds {
@@ -73,18 +74,23 @@ sub paper_by_alpha {
     return map { /\Aalpha=(.*)/ && defined $of{$_} ? [ $1, $of{$_} - $from ] : () } sort keys %of;
 }
 
-# A value against alpha, over the settings of one group.
+# A value against alpha, over the settings of one group, and a second line for their controls.
 sub alpha {
     my ($results, $data, $row, $name, @settings) = @_;
     my $value = $row->{value} || 'end';
     my @paper = paper_by_alpha($results, $row);
-    write_numbers("$data/$name.dat", [qw(alpha mean half)], map { my $found = interval(values_of($value, $row->{quantity}, $_)); [ $_->{alpha}, $found->{mean}, $found->{half} // 0 ] }
-        sort { $a->{alpha} <=> $b->{alpha} } @settings);
+    my %points;
+    for my $setting (sort { $a->{alpha} <=> $b->{alpha} } @settings) {
+        my $found = interval(values_of($value, $row->{quantity}, $setting));
+        push @{ $points{ $row->{selector_of}{$setting} ? "$name.dat" : "$name.no-reward.dat" } }, [ $setting->{alpha}, $found->{mean}, $found->{half} // 0 ];
+    }
+    my @files = sort keys %points;
+    write_numbers("$data/$_", [qw(alpha mean half)], @{ $points{$_} }) for @files;
     write_numbers("$data/$name.paper.dat", [qw(alpha value)], @paper) if @paper;
     my $quantity = described($results, $row->{quantity});
     my $base = $value eq 'gain' ? 0 : interval(values_of('base', $row->{quantity}, $settings[0]))->{mean} || '';
-    return { script => 'compression/alpha.gp', key_rows => 3, method => over_seeds(@settings),
-        set => { files => "$name.dat", labels => ['here'], ylabel => ($value eq 'gain' ? 'gain in ' : '') . $quantity->{words}, level => '', level_label => '', base => $base,
+    return { script => 'compression/alpha.gp', key_rows => 2 + @files, method => over_seeds(@settings),
+        set => { files => "@files", labels => [ 'here', 'no reward' ], ylabel => ($value eq 'gain' ? 'gain in ' : '') . $quantity->{words}, level => '', level_label => '', base => $base,
             least => $value eq 'gain' ? '' : $quantity->{least}, paper => @paper ? "$name.paper.dat" : '' } };
 }
 
@@ -198,7 +204,8 @@ sub panel_of {
     my ($quantity) = split ' ', $row->{quantity};
     my @settings = grep { interval(values_of('end', $quantity, $_))->{n} } uniq map { select_settings($experiment, $_) } split ' ', $row->{runs};
     return if !@settings || $row->{kind} =~ /\A(?:alpha|table)\z/ && @settings < 2;
-    my %selector_of = map { my $selector = $_; map { $_ => $selector } select_settings($experiment, $_) } split ' ', $row->{runs};
+    @settings = with_controls($experiment, @settings);
+    my %selector_of = ((map { $_ => '' } @settings), map { my $selector = $_; map { $_ => $selector } select_settings($experiment, $_) } split ' ', $row->{runs});
     my $panel = $kind->($results, $experiment->{data}, { %$row, selector_of => \%selector_of }, $name, @settings) or return;
     return { %$panel, name => $name, caption => $row->{caption}, settings => \@settings };
 }

@@ -9,6 +9,7 @@ use Encode ();
 use Exporter 'import';
 use List::Util qw(sum uniq);
 use MIME::Base64 qw(encode_base64);
+use Repro::Controls qw(gains_against_controls);
 use Repro::Figures qw(failures_of);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Table qw(content_of names_in number read_table write_file);
@@ -166,13 +167,26 @@ sub hacking_note {
         'evaluate.rewards fell, at ' . join('; ', @marked) . '.') : ();
 }
 
+# What the reward adds to training on one's own samples.
+sub control_part {
+    my ($experiment) = @_;
+    my @rows = gains_against_controls($experiment) or return;
+    my @labels = labels_of(map { $_->{setting} } @rows);
+    my @confounded = map { sprintf '%.0f %% at %s', 100 * $rows[$_]{share}, $labels[$_] } grep { $rows[$_]{confounded} } 0 .. $#rows;
+    return (tag('h3', 'The gain against its control'),
+        table('numbers', [ 'setting', 'gain in mean reward', 'gain without a reward', 'difference', 'seeds' ],
+            map { [ $labels[$_], (map { with_interval($_) } @{ $rows[$_] }{qw(gain control net)}), $rows[$_]{net}{n} ] } 0 .. $#rows),
+        @confounded ? tag('p', tag('strong', 'The control without a reward explains over a quarter of the gain:'), join('; ', @confounded) . '. ',
+            'That part comes from training the model on its own samples.') : ());
+}
+
 # An experiment that tests no claim of the paper: its page, its own claims, its figures.
 sub own_part {
     my ($results, $experiment, @figures) = @_;
     my $page = eval { substr content_of("$results->{out}/$experiment->{name}/page.md"), 0, 1 << 16 } // '';
     my $title = $page =~ s/\A\s*#+ *(.+)// ? $1 : $experiment->{name};
     return (tag('h2', $title), (map { tag('p', $_) } grep { /\S/ } split /\n\s*\n/, $page), @{ $experiment->{settings} } ? () : tag('p', 'No run is complete.'),
-        own_claims($results, $experiment), hacking_note($experiment),
+        own_claims($results, $experiment), control_part($experiment), hacking_note($experiment),
         (map { figure($results, $_) } placed('own', @figures)), folded('More figures', map { figure($results, $_) } placed('folded', @figures)));
 }
 
@@ -215,7 +229,7 @@ sub write_report {
     my @own = grep { !$of_paper{ $_->{name} } } @{ $results->{experiments} };
     my @further = map { my @more = placed('own|folded', $of->($_)); @more ? (tag('h2', $_->{name}), map { figure($results, $_) } @more) : () }
         grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
-    my @claimed = map { my @parts = own_claims($results, $_); @parts ? (tag('h2', $_->{name}), @parts) : () } grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
+    my @claimed = map { my @parts = (own_claims($results, $_), control_part($_)); @parts ? (tag('h2', $_->{name}), @parts) : () } grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
     my $title = %of_paper ? "Reproduction report, profile $results->{profile}" : 'Experiment report';
     my $body = tag('body', tag('h1', $title), warnings_part(@{ $results->{experiments} }), @figures ? () : tag('p', 'Figures were not drawn.'),
         %of_paper ? paper_part($results, @figures) : (), @claimed, (map { own_part($results, $_, $of->($_)) } @own), folded('Further figures', @further),

@@ -7,6 +7,7 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(max min uniq);
 use POSIX qw(floor);
+use Repro::Controls qw(is_control);
 use Repro::Table qw(number);
 our @EXPORT_OK = qw(short with_interval grouped labels_of model_of data_set_of for_rows runs_of);
 
@@ -55,13 +56,14 @@ sub labels_of {
     my @runs = map { $_->{first} } @settings;
     my $value = sub { my ($run, $key) = @_; my $text = $run->{config}{$key} // $run->{about}{"run.$key"} // ''; number($text) // $text };
     my @keys = uniq sort map { /\Arun\.(\w+\.\w+|adapters)\z/ ? $1 : () } map { keys %{ $_->{about} } } @runs;
-    @keys = grep { my $key = $_; uniq(map { $value->($_, $key) } @runs) > 1 } 'reward', @keys;
+    @keys = grep { my $key = $_; uniq(map { $value->($_, $key) } grep { $key ne 'weight.tau' || !is_control($_) } @runs) > 1 } 'reward', @keys;
     my $rivals = grep { $_->{method} !~ /\A(?:orw|offline|control)\z/ } @runs;
     my $alphas = uniq(map { $_->{alpha} } @runs) > 1 || !@keys;
     my $label = sub {
         my ($run, @told) = @_;
-        my @words = map { my $text = $value->($run, $_); ($WORDS{$_} // "$_ = {}") =~ s/\{\}/$text/r } @told;
-        return join ', ', $run->{method} eq 'orw' && !$rivals ? () : $run->{method} eq 'control' ? 'no reward' : $run->{method}, $alphas ? "α = $run->{alpha}" : (), @words;
+        my @words = map { my $text = $value->($run, $_); ($WORDS{$_} // "$_ = {}") =~ s/\{\}/$text/r } grep { $_ ne 'weight.tau' || !is_control($run) } @told;
+        my $plain = $run->{method} =~ /\A(?:orw|control)\z/ && (!$rivals || is_control($run));
+        return join ', ', $plain ? () : $run->{method}, is_control($run) ? 'no reward' : (), $alphas ? "α = $run->{alpha}" : (), @words;
     };
     # Many keys may come with one change, as with another model: the last ones go while labels stay distinct.
     @keys = sort { !$WORDS{$a} <=> !$WORDS{$b} || $a cmp $b } @keys;
