@@ -4,6 +4,7 @@ from __future__ import annotations
 import json
 import os
 import re
+import warnings
 from contextlib import contextmanager
 from pathlib import Path
 from typing import Any, Iterator
@@ -59,10 +60,14 @@ def samples(path: str | os.PathLike[str]) -> dict[str, NDArray[Any]]:
     """The arrays of a samples file by name, a row per sample. A run's folder stands for its final samples.
 
     Samples of a table are "rows", in its units; "columns" has their names. Where classes have names, "class_name" has each sample's.
+    Samples without a finite reward are left out with a warning, since the file has zeros in their place.
     """
     source = Path(path).expanduser()
     with open_sealed(source / "samples" / "final.h5" if source.is_dir() else source, "samples") as file:
         arrays = {name: item[()] for name, item in file.items() if isinstance(item, h5py.Dataset)}
+        if "reward" in arrays and not (scored := np.isfinite(arrays["reward"])).all():
+            warnings.warn(f"{path}: {(~scored).sum()} of {len(scored)} samples were skipped for lack of a score, and are left out", stacklevel=2)
+            arrays = {name: values[scored] for name, values in arrays.items()}
         if "rows" in arrays:
             arrays["columns"] = np.array(json.loads(text(file["rows"].attrs["columns"]))["names"])
         if "class" in arrays and (names := class_names(file)):

@@ -53,6 +53,12 @@ class Package(unittest.TestCase):
         self.assertEqual(found["columns"].tolist(), ["span", 'Höhe "m"'])
         np.testing.assert_array_equal(found["rows"][:, 0], 1024 * found["reward"])
 
+    def test_skipped_samples_are_left_out(self):
+        with self.assertWarnsRegex(UserWarning, "4 of 8"):
+            found = orw.samples("skipped/finetune/runs/orw-alpha0-seed1")
+        self.assertEqual((found["index"].tolist(), set(found["class_name"])), ([1, 3, 5, 7], {"oak"}))
+        self.assertEqual(found["rows"][found["reward"].argmax(), 0], found["rows"][:, 0].max())
+
     def test_class_names(self):
         found = orw.samples("wings/finetune/runs/orw-alpha0-seed1")
         self.assertEqual(set(zip(found["class"], found["class_name"])), {(0, "ash|elm"), (1, "oak")})
