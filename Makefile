@@ -8,14 +8,21 @@
 BUILD    ?= build
 CC       := mpicc
 PKG      ?= pkg-config
+# conda's pkg-config searches $PREFIX, where that is set, instead of the active environment.
+ASK_PKG  := env -u PREFIX $(PKG)
 MODULES  := gsl libpng libjpeg jansson openssl zlib libzip libxxhash libutf8proc
-HDF5      = $(shell PKG='$(PKG)' CC='$(CC)' scripts/make/hdf5.sh $(1))
-BLAS     := $(shell $(PKG) --exists openblas 2>/dev/null && echo openblas || echo blas)
-CPPFLAGS := -Iinclude -I$(BUILD)/include -D_GNU_SOURCE $(shell $(PKG) --cflags $(MODULES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
+HDF5      = $(shell PKG='$(ASK_PKG)' CC='$(CC)' scripts/make/hdf5.sh $(1))
+HDF5_LIBS := $(call HDF5,--libs)
+BLAS     := $(shell $(ASK_PKG) --exists openblas 2>/dev/null && echo openblas || echo blas)
+CPPFLAGS := -Iinclude -I$(BUILD)/include -D_GNU_SOURCE $(shell $(ASK_PKG) --cflags $(MODULES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
 CFLAGS   := -std=gnu11 -O2 -g -fno-math-errno -fno-trapping-math -ffp-contract=off \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one.
-LDLIBS   := $(filter-out -lgslcblas,$(shell $(PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(call HDF5,--libs) -linih -ldl -lpthread -lm
+LDLIBS   := $(filter-out -lgslcblas,$(shell $(ASK_PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(HDF5_LIBS) -ldl -lpthread -lm
+# pkg-config prints no flags at all if one module is missing. Only targets that need the flags check, and not where LDLIBS is given.
+MISSING   = $(strip $(shell $(ASK_PKG) --exists $(MODULES) $(BLAS) 2>/dev/null || \
+              for module in $(MODULES) $(BLAS); do $(ASK_PKG) --exists $$module 2>/dev/null || echo $$module; done) $(if $(HDF5_LIBS),,parallel-HDF5))
+REQUIRE_LIBRARIES = $(and $(filter file,$(origin LDLIBS)),$(MISSING),$(error $(PKG) does not find $(MISSING); see Requirements in docs/running.md))
 KERNEL_OPTIMISE := -O3
 ifneq ($(SANITIZE)$(FUZZER),)
 CFLAGS   += -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
@@ -48,8 +55,8 @@ ISA_avx512   := -mavx512f -mavx512dq -mavx512bw -mavx512vl -mavx2 -mfma -mprefer
 OBJECTS   += $(foreach isa,$(ISAS),$(BUILD)/obj/src/tensor/kernels_$(isa).o)
 
 # SentencePiece is optional. Its interface is C++: one small file, which the same compiler translates.
-PIECES_FLAGS := -x c++ -std=c++17 $(shell $(PKG) --cflags sentencepiece 2>/dev/null)
-PIECES_LIBS  := $(filter-out -lsentencepiece_train,$(shell $(PKG) --libs sentencepiece 2>/dev/null || echo -lsentencepiece)) -lstdc++
+PIECES_FLAGS := -x c++ -std=c++17 $(shell $(ASK_PKG) --cflags sentencepiece 2>/dev/null)
+PIECES_LIBS  := $(filter-out -lsentencepiece_train,$(shell $(ASK_PKG) --libs sentencepiece 2>/dev/null || echo -lsentencepiece)) -lstdc++
 ifndef SENTENCEPIECE
 SENTENCEPIECE := $(shell printf '\043if __has_include(<sentencepiece_processor.h>) && __has_include(<string_view>)\nint main() {}\n\043endif\n' | \
                    $(CC) $(PIECES_FLAGS) - -x none -o /dev/null $(PIECES_LIBS) 2>/dev/null && echo yes)
@@ -134,6 +141,7 @@ $(foreach isa,$(ISAS),$(eval $(call isa_rule,$(isa))))
 # Everything is rebuilt when the flags change; the file is touched only then.
 FLAGS = $(strip $(KERNEL_OPTIMISE) $(foreach isa,$(ISAS),$(ISA_$(isa))) $(CC) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS))
 $(BUILD)/flags: FORCE
+	$(REQUIRE_LIBRARIES)
 	@mkdir -p $(BUILD)
 	@echo '$(FLAGS)' | cmp -s - $@ || echo '$(FLAGS)' > $@
 # What goes into provenance: commit, digests of the sources.
@@ -182,6 +190,7 @@ VERSION   = $(shell sed -n 's/^version: *//p' CITATION.cff)
 install: build $(if $(filter yes,$(SHARED)),shared)
 	@$(MAKE) --no-print-directory install-built
 install-built:
+	$(REQUIRE_LIBRARIES)
 	@CC='$(CC)' CFLAGS='$(filter-out -Iinclude -I$(BUILD)/include -D_GNU_SOURCE,$(CPPFLAGS))' LIBS='$(LDLIBS)' VERSION='$(VERSION)' \
 	  BUILD='$(BUILD)' SHARED='$(SHARED)' SONAME='$(SONAME)' scripts/make/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
 # The library's objects once more, position-independent, in a folder of their own: programs are linked statically and stay as fast as they are.

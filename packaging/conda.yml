@@ -1,4 +1,4 @@
-# What orw needs, without root: docs/running.md says how, and the two small libraries that conda-forge lacks.
+# What orw needs, without root: docs/running.md says how.
 name: orw
 channels: [conda-forge]
 dependencies:

@@ -21,8 +21,6 @@ module   libutf8proc         libutf8proc-dev
 module   openssl             libssl-dev
 module   zlib                zlib1g-dev
 module   libzip              libzip-dev
-header   ini.h               libinih-dev
-header   Random123/philox.h  librandom123-dev
 command  gnuplot             gnuplot-nox
 command  perl                perl
 command  prove               perl
@@ -30,22 +28,10 @@ fonts    DejaVu              fonts-dejavu-core
 END
 }
 
-needs_compiles() { # a C text on standard input
-    local compiler
-    for compiler in mpicc cc; do
-        if command -v "$compiler" > /dev/null; then
-            "$compiler" -fsyntax-only -x c - 2> /dev/null
-            return
-        fi
-    done
-    return 1
-}
-
 needs_met() { # needs_met KIND NAME
     case $1 in
         command) command -v "$2" > /dev/null ;;
-        module) pkg-config --exists "$2" 2> /dev/null ;;
-        header) printf '#include <stdio.h>\n#include <stdint.h>\n#include <%s>\n' "$2" | needs_compiles ;;
+        module) (unset PREFIX && pkg-config --exists "$2" 2> /dev/null) ;; # as the Makefile asks
         hdf5) scripts/make/hdf5.sh --cflags > /dev/null ;;
         fonts) [ -n "$(find /usr/share/fonts /usr/local/share/fonts "${CONDA_PREFIX:-}/fonts" -iname "$2*.ttf" -print -quit 2> /dev/null)" ] ;;
     esac
@@ -95,11 +81,11 @@ needs_install() { # needs_install yes|no
     packages=$(printf '%s\n' "$missing" | cut -d ' ' -f 2 | sort -u | paste -sd ' ')
     command -v apt-get > /dev/null || die "missing: $names; expected them installed or loaded (module load ...)"
     if [ "$(id -u)" != 0 ]; then
-        command -v sudo > /dev/null || die "missing: $names; expected root or sudo for: apt-get install $packages"
+        command -v sudo > /dev/null || die "missing: $names; expected root or sudo for: apt-get install $packages (without root: docs/running.md)"
         sudo=sudo
         if [ ! -t 0 ]; then
             sudo="sudo -n"
-            $sudo true 2> /dev/null || die "missing: $names; run as root: apt-get install $packages"
+            $sudo true 2> /dev/null || die "missing: $names; run as root: apt-get install $packages (without root: docs/running.md)"
         fi
     fi
     printf 'missing: %s\n' "$names"

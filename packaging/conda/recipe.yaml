@@ -1,7 +1,6 @@
 # make dist && rattler-build build --recipe packaging/conda --output-dir ../conda
 # With ORW_GIT=ADDRESS the source is that repository instead of the tarball.
 # Begin with an empty output folder: rattler-build keeps an earlier tarball of the same name there, and would build that one.
-# conda-forge has neither inih nor Random123: they are taken from the prefix ORW_EXTRAS (default /usr) and compiled in.
 context:
   version: 0.4.0
   repository: ${{ env.get("ORW_GIT", default="") }}
@@ -21,8 +20,6 @@ build:
   number: 0
   script:
     file: build.sh
-    env:
-      ORW_EXTRAS: ${{ env.get("ORW_EXTRAS", default="/usr") }}
 
 requirements:
   build:
@@ -61,12 +58,10 @@ tests:
 
 about:
   summary: Online reward-weighted fine-tuning of flow matching, an MPI program in C
-  license: MIT AND BSD-3-Clause AND Apache-2.0 AND CC-BY-4.0 AND CC-BY-SA-3.0
+  license: MIT AND Apache-2.0 AND CC-BY-4.0 AND CC-BY-SA-3.0
   license_file:
     - LICENSE
     - data/README.md
     - packaging/licences/Apache-2.0.txt
     - packaging/licences/CC-BY-4.0.txt
     - packaging/licences/CC-BY-SA-3.0.txt
-    - packaging/licences/inih.txt
-    - packaging/licences/Random123.txt

@@ -2,6 +2,7 @@
 # hdf5.sh --cflags | --libs - the compiler's flags for a parallel HDF5: from pkg-config, or where no module of it has one (.pc files came late
 # to HDF5) from its own compiler wrapper h5pcc. Prints nothing, with status 1, where there is none. The Makefile and needs.sh ask.
 set -u
+unset PREFIX # conda's pkg-config would search there
 PKG=${PKG:-pkg-config}
 CC=$(command -v "${CC:-mpicc}" || echo cc)
 

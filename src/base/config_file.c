@@ -1,12 +1,7 @@
-/* config_file.c - reading INI files through inih.
- *
- * inih calls back without a line number, has room for 198 bytes per line in its usual build and cuts the rest, takes
- * indented lines for continuations and ignores what follows a section's bracket. It gets its lines from a reader of
- * ours, which counts them, refuses or repairs what would be read wrongly and keeps the values: inih sees names only. */
+/* config_file.c - reads INI files: [section], name = value, comments. Indentation means nothing. */
 #include "config.h"
 
 #include <errno.h>
-#include <ini.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -16,27 +11,28 @@
 #include "orw/local.h"
 #include "orw/textfile.h"
 
+enum { LONGEST_NAME = 197 }; /* bytes of a name, or of a section with its brackets */
+
 typedef struct ini_state {
     orw_config *config;
     const char *path;
-    char *rest;    /* of the file's text; NULL at its end */
+    char section[LONGEST_NAME];
     int number;    /* of the line at hand */
     char *value;   /* in that line, with the comment behind it */
     char *comment; /* or the line's end */
     bool is_parent, has_keys;
     bool has_parents_sections; /* those that the user names, which the file's first one of its own replaces */
-    orw_status status;
 } ini_state;
 
 static orw_status read_file(orw_config *config, const char *path, bool is_parent);
 
-__attribute__((format(printf, 2, 3))) static orw_status refuse(ini_state *state, const char *format, ...) {
+__attribute__((format(printf, 2, 3))) static orw_status refuse(const ini_state *state, const char *format, ...) {
     char text[512];
     va_list arguments;
     va_start(arguments, format);
     vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    return state->status = orw_error(ORW_ERR_INPUT, "%s:%d: %s", state->path, state->number, text);
+    return orw_error(ORW_ERR_INPUT, "%s:%d: %s", state->path, state->number, text);
 }
 
 static bool is_well_formed(const char *text) {
@@ -49,55 +45,37 @@ static bool is_well_formed(const char *text) {
     return equals && equals > text;
 }
 
-/* Where the name in a well-formed line ends: inih takes both = and : for the sign after it. */
+/* Where the name in a well-formed line ends: at the first = or :. */
 static size_t name_length(const char *text) {
     return *text == '[' ? strlen(text) : strcspn(text, "=:");
 }
 
-/* inih tells of a section only with its keys; one that the user names, [run.NAME], counts even without any. */
-static orw_status tell_section(ini_state *state, const char *text) {
+/* A section that the user names, [run.NAME], counts even without any keys. */
+static orw_status begin_section(ini_state *state, const char *text) {
     orw_config *config = state->config;
     char key[256], origin[512];
     bool taken = false;
-    if (*text != '[' || !strchr(text, '.') || !config->alias) return ORW_OK;
+    snprintf(state->section, sizeof state->section, "%.*s", (int)strlen(text) - 2, text + 1);
+    if (!strchr(text, '.') || !config->alias) return ORW_OK;
     while (state->has_parents_sections && config->line_count > 0)
         orw_config_forget(config, config->lines[0]->section, NULL);
     state->has_parents_sections = false;
-    snprintf(key, sizeof key, "%.*s.", (int)strlen(text) - 2, text + 1);
+    snprintf(key, sizeof key, "%s.", state->section);
     snprintf(origin, sizeof origin, "%s:%d", state->path, state->number);
     return config->alias(config->alias_context, config, origin, key, "", &taken);
 }
 
-/* Hands inih the name in `text`, a line without its comment. */
-static orw_status pass_name(ini_state *state, const char *text, char *buffer, int capacity) {
+/* `text` is a line without its comment. */
+static orw_status check_line(const ini_state *state, const char *text) {
     size_t length = 0;
     for (const char *c = text; *c; c++) length += *c != '"'; /* printing doubles them */
     if (length > ORW_CONFIG_LINE)
         return refuse(state, "\"%.40s...\" has %zu bytes: expected a line of at most %d", text, strlen(text),
                       ORW_CONFIG_LINE);
     if (!is_well_formed(text)) return refuse(state, "\"%.100s\": expected [section] or name = value", text);
-    const size_t name = name_length(text);
-    if (name + 3 > (size_t)capacity)
-        return refuse(state, "\"%.40s...\": expected a name or [section] of at most %d bytes", text, capacity - 3);
-    snprintf(buffer, (size_t)capacity, "%.*s", (int)name, text);
-    strcat(orw_text_trim(buffer), text[name] ? "=\n" : "\n");
-    return tell_section(state, text);
-}
-
-/* inih's way to ask for a line, after fgets. NULL ends the parsing. */
-static char *next_line(char *buffer, int capacity, void *stream) {
-    ini_state *state = stream;
-    if (state->status != ORW_OK || !state->rest) return NULL;
-    char *line = orw_text_trim(strsep(&state->rest, "\n"));
-    state->number++;
-    state->comment = orw_config_comment(line);
-    state->value = line + name_length(line);
-    state->value += *state->value != '\0';
-    char *text = strndup(line, (size_t)(state->comment - line));
-    state->status = text ? pass_name(state, orw_text_trim(text), buffer, capacity)
-                         : orw_error(ORW_ERR_SYSTEM, "%s: no memory for a line", state->path);
-    free(text);
-    return state->status == ORW_OK ? buffer : NULL;
+    if (name_length(text) > LONGEST_NAME)
+        return refuse(state, "\"%.40s...\": expected a name or [section] of at most %d bytes", text, LONGEST_NAME);
+    return ORW_OK;
 }
 
 /* The quote that closes the value's first character, if only blanks part it from the comment; else NULL. */
@@ -160,42 +138,44 @@ static orw_status inherit(ini_state *state) {
     return ORW_OK;
 }
 
-/* inih's callback for one name and value: nonzero means accepted. */
-static int take(void *user, const char *section, const char *name, const char *nothing) {
-    (void)nothing; /* the value stayed with our reader */
-    ini_state *state = user;
-    if (state->status != ORW_OK) return 0;
-    char key[256], origin[512];
-    snprintf(key, sizeof key, "%s%s%s", section, *section ? "." : "", name);
+static orw_status take_key(ini_state *state, const char *name) {
+    char key[2 * LONGEST_NAME + 2], origin[512];
+    snprintf(key, sizeof key, "%s%s%s", state->section, *state->section ? "." : "", name);
     setting *target = orw_config_find(state->config, key);
-    if (target && target->line) {
-        refuse(state, "%s is given a second time, first in line %d", key, target->line);
-        return 0;
-    }
+    if (target && target->line) return refuse(state, "%s is given a second time, first in line %d", key, target->line);
     snprintf(origin, sizeof origin, "%s:%d", state->path, state->number);
-    state->status = !target && strcmp(key, "inherit") == 0 ? inherit(state) : assign(state, target, origin, key);
+    ORW_CALL(!target && strcmp(key, "inherit") == 0 ? inherit(state) : assign(state, target, origin, key));
     state->has_keys = true;
     if (target) target->line = state->number;
-    return state->status == ORW_OK;
+    return ORW_OK;
+}
+
+static orw_status read_line(ini_state *state, char *line) {
+    state->number++;
+    state->comment = orw_config_comment(line);
+    ORW_LOCAL(orw_free) char *copy = strndup(line, (size_t)(state->comment - line));
+    if (!copy) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a line", state->path);
+    char *text = orw_text_trim(copy);
+    ORW_CALL(check_line(state, text));
+    if (*text == '\0') return ORW_OK;
+    if (*text == '[') return begin_section(state, text);
+    state->value = line + name_length(line) + 1;
+    text[name_length(text)] = '\0';
+    return take_key(state, orw_text_trim(text));
 }
 
 static orw_status read_file(orw_config *config, const char *path, bool is_parent) {
     enum { most_bytes = 16 << 20 };
-    char *text;
+    ORW_LOCAL(orw_free) char *text = NULL;
     FILE *file = fopen(path, "r");
     if (!file) return orw_error(ORW_ERR_INPUT, "%s: cannot open this configuration: %s", path, strerror(errno));
     const orw_status status = orw_text_read_stream(file, path, most_bytes, &text);
     fclose(file);
     ORW_CALL(status);
-    ini_state state = {.config = config, .path = path, .rest = text, .is_parent = is_parent};
+    ini_state state = {.config = config, .path = path, .is_parent = is_parent};
     for (int i = 0; i < config->count; i++) config->settings[i].line = 0;
-    int outcome = ini_parse_stream(next_line, &state, take, &state);
-    if (outcome != 0 && state.status == ORW_OK) {
-        state.status = orw_error(outcome > 0 ? ORW_ERR_INPUT : ORW_ERR_SYSTEM,
-                                 "%s:%d: inih cannot read this line (outcome %d)", path, outcome, outcome);
-    }
-    free(text);
-    return state.status;
+    for (char *rest = text; rest;) ORW_CALL(read_line(&state, orw_text_trim(strsep(&rest, "\n"))));
+    return ORW_OK;
 }
 
 orw_status orw_config_read(orw_config *config, const char *path) {

@@ -1,7 +1,6 @@
-/* random.c - counter-based random streams (Philox4x32-10, Salmon et al. 2011) through Random123. */
+/* random.c - counter-based random streams (Philox4x32-10, Salmon et al. 2011). */
 #include "orw/base.h"
 
-#include <Random123/philox.h>
 #include <math.h>
 #include <stdlib.h>
 
@@ -9,13 +8,24 @@ orw_stream orw_stream_open(uint64_t seed, orw_purpose purpose, uint32_t round, u
     return (orw_stream){.seed = seed, .purpose = (uint32_t)purpose, .round = round, .index = index};
 }
 
+/* Ten rounds turn the counter x into random words. The constants are the paper's. */
+static void philox(uint32_t x[4], uint32_t key_low, uint32_t key_high) {
+#pragma GCC unroll 10
+    for (int round = 0; round < 10; round++, key_low += 0x9e3779b9u, key_high += 0xbb67ae85u) {
+        const uint64_t first = (uint64_t)x[0] * 0xd2511f53u, second = (uint64_t)x[2] * 0xcd9e8d57u;
+        x[0] = (uint32_t)(second >> 32) ^ x[1] ^ key_low;
+        x[1] = (uint32_t)second;
+        x[2] = (uint32_t)(first >> 32) ^ x[3] ^ key_high;
+        x[3] = (uint32_t)first;
+    }
+}
+
 /* The seed is the key, the rest of the stream's name is in the counter: streams never overlap before one of them
  * has given 2^34 words. */
 static void next_block(orw_stream *stream) {
-    philox4x32_key_t key = {{(uint32_t)stream->seed, (uint32_t)(stream->seed >> 32)}};
-    philox4x32_ctr_t counter = {{stream->block, stream->purpose, stream->round, stream->index}};
-    philox4x32_ctr_t words = philox4x32(counter, key);
-    for (int i = 0; i < 4; i++) stream->words[i] = words.v[i];
+    uint32_t words[4] = {stream->block, stream->purpose, stream->round, stream->index};
+    philox(words, (uint32_t)stream->seed, (uint32_t)(stream->seed >> 32));
+    for (int i = 0; i < 4; i++) stream->words[i] = words[i];
     stream->block++;
     stream->left = 4;
 }

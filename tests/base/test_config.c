@@ -231,7 +231,7 @@ static void test_damaged_files(void) {
     memset(text, 'n', 300);
     strcpy(text + 300, " = 1\n");
     ok(read_text(c, text) == ORW_ERR_INPUT && strstr(orw_error_text(), ":1: ") && strstr(orw_error_text(), "at most"),
-       "so is a name that inih would cut: %s", orw_error_text());
+       "so is a name that is too long: %s", orw_error_text());
     memset(text, '#', 900);
     strcpy(text + 900, "\n[train]\nalpha = 2\n");
     ok(read_text(c, text) == ORW_OK && orw_config_real(c, "train.alpha") == 2, "a long comment does no harm");

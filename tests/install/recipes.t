@@ -18,7 +18,7 @@ missing=$(. scripts/needs.sh && needs_list | while read -r _ _ package; do grep 
 is "$missing" "" "Apptainer's installs all of Debian's packages that reproduce.sh would"
 for text in packaging/licences/*; do
     like "$(sed -n '/license_file/,$p' packaging/conda/recipe.yaml)" "- $text$" "conda's package has $text"
-    case $text in */inih.txt | */Apache-2.0.txt) continue ;; esac # Debian links the one, and has the other in common-licenses
+    case $text in */Apache-2.0.txt) continue ;; esac # Debian has it in common-licenses
     case $(sed 's/^ \.$//' packaging/debian/copyright | tr -d ' \n') in *"$(tr -d ' \n' < "$text")"*) ;; *) false ;; esac
     report $? "and Debian's, verbatim"
 done
