@@ -18,4 +18,8 @@ struct orw_comm {
     void (*unshare)(struct orw_comm *); /* gives all of it back, collective; NULL: there is none */
 };
 
+/* Zeroed memory that the ranks of each node share; each rank releases it with munmap. NULL on all ranks if a node
+ * cannot provide it, or if there is only one rank. Collective. */
+orw_status orw_node_memory(const orw_comm *comm, size_t bytes, void **shared);
+
 #endif

@@ -2,12 +2,9 @@
  * its own, so a rank that unwinds from a failure waits for nobody. */
 #include "orw/private/pool.h"
 
-#include <fcntl.h>
 #include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/mman.h>
-#include <sys/resource.h>
-#include <unistd.h>
 
 #include "comm.h"
 
@@ -19,50 +16,14 @@ struct orw_pool {
     bool shared;
 };
 
-/* The same file on all ranks of a node, or -1. Its name is gone again before any memory is taken, so that a kill leaves
- * nothing behind. */
-static orw_status open_file(const orw_comm *comm, int *file) {
-    char name[64] = "";
-    if (comm->nodes != MPI_COMM_NULL) {
-        snprintf(name, sizeof name, "/orw-%ld-%.0f", (long)getpid(), 1e6 * orw_seconds());
-        *file = shm_open(name, O_RDWR | O_CREAT | O_EXCL, 0600);
-        if (*file < 0) *name = '\0';
-    }
-    ORW_MPI(MPI_Bcast(name, sizeof name, MPI_CHAR, 0, comm->node));
-    if (comm->nodes == MPI_COMM_NULL) *file = *name ? shm_open(name, O_RDWR, 0) : -1;
-    ORW_MPI(MPI_Barrier(comm->node));
-    if (comm->nodes != MPI_COMM_NULL && *name) shm_unlink(name);
-    return ORW_OK;
-}
-
-/* A write into a page that the system lacks would end the process, as would a file beyond `ulimit -f`. */
-static bool reserve(int file, size_t bytes) {
-    struct rlimit limit;
-    return getrlimit(RLIMIT_FSIZE, &limit) == 0 && bytes <= limit.rlim_cur &&
-           posix_fallocate(file, 0, (off_t)bytes) == 0;
-}
-
-/* On all nodes or on none. */
-static orw_status share(orw_pool *self) {
-    const orw_comm *comm = self->comm;
-    int file = -1;
-    ORW_CALL(open_file(comm, &file));
-    const bool ready = file >= 0 && (comm->nodes == MPI_COMM_NULL || reserve(file, self->bytes));
-    void *memory = ready ? mmap(NULL, self->bytes, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0) : MAP_FAILED;
-    if (file >= 0) close(file);
-    int all = memory != MAP_FAILED;
-    ORW_MPI(MPI_Allreduce(MPI_IN_PLACE, &all, 1, MPI_INT, MPI_MIN, comm->mpi));
-    if (!all && memory != MAP_FAILED) munmap(memory, self->bytes);
-    self->shared = all;
-    self->rows = all ? memory : NULL;
-    return ORW_OK;
-}
-
 orw_status orw_pool_create(const orw_comm *comm, const orw_plan *plan, size_t width, orw_pool **pool) {
     const size_t bytes = ((size_t)plan->batch * width + 1) * sizeof(float);
     orw_pool made = {.comm = comm, .plan = *plan, .width = width, .bytes = bytes};
     *pool = NULL;
-    if (comm->size > 1) ORW_CALL(share(&made));
+    void *shared = NULL;
+    ORW_CALL(orw_node_memory(comm, bytes, &shared));
+    made.rows = shared;
+    made.shared = shared != NULL;
     *pool = malloc(sizeof **pool);
     if (*pool && !made.shared) made.rows = calloc(bytes, 1);
     if (*pool) **pool = made;
