@@ -3,12 +3,40 @@
 #include "orw/parallel.h"
 
 #include <math.h>
+#include <pthread.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/resource.h>
 #include <unistd.h>
 
 #include "../tap.h"
 
 enum { PIECES = 200 };
+
+/* MPI's profiling interface lets the test choose the nodes and the library's version, and see which thread calls. */
+static struct {
+    int ranks_per_node;
+    const char *library;
+    pthread_t main_thread;
+    int other_thread_called;
+} mock = {.ranks_per_node = 3, .library = "Open MPI v4.1.4"};
+
+int MPI_Comm_split_type(MPI_Comm comm, int type, int key, MPI_Info info, MPI_Comm *node) {
+    int rank;
+    (void)type, (void)info;
+    MPI_Comm_rank(comm, &rank);
+    return MPI_Comm_split(comm, rank / mock.ranks_per_node, key, node);
+}
+
+int MPI_Get_library_version(char *version, int *length) {
+    *length = snprintf(version, MPI_MAX_LIBRARY_VERSION_STRING, "%s", mock.library);
+    return MPI_SUCCESS;
+}
+
+int MPI_Test(MPI_Request *request, int *done, MPI_Status *status) {
+    mock.other_thread_called |= !pthread_equal(pthread_self(), mock.main_thread);
+    return PMPI_Test(request, done, status);
+}
 
 typedef struct tally {
     int made[PIECES];
@@ -20,7 +48,7 @@ typedef struct tally {
 static orw_status work(void *context, int piece) {
     tally *self = context;
     char name[32];
-    snprintf(name, sizeof name, "last-%d", self->held);
+    snprintf(name, sizeof name, "last-%d-%d", mock.ranks_per_node, self->held);
     self->made[piece]++;
     if (piece == self->fails) return orw_error(ORW_ERR_INPUT, "piece %d fails", piece);
     usleep((useconds_t)self->sleeps);
@@ -47,8 +75,55 @@ static void check_merge(const orw_comm *comm) {
     ok(orw_merge(comm, 4, values) == ORW_OK && memcmp(values, wanted, sizeof wanted) == 0, "merging keeps every bit");
 }
 
+static void check_busy_and_failing(const orw_comm *comm) {
+    const int ranks = orw_comm_size(comm);
+    for (int rank = 0; rank < 2 && rank < ranks; rank++) {
+        tally slow = {.held = ranks > 1 ? rank : -1, .fails = -1}, bad = {.held = -1, .fails = rank, .sleeps = 20000};
+        ok(orw_deal(comm, PIECES, work, &slow) == ORW_OK && made_once(comm, &slow) == PIECES,
+           "while rank %d is busy with one piece, the others make the rest", rank);
+        ok(orw_deal(comm, PIECES, work, &bad) == ORW_ERR_INPUT && strstr(orw_error_text(), "fails") &&
+               made_once(comm, &bad) < PIECES / 2,
+           "a failure on rank %d reaches all, and the rest is not begun", rank);
+    }
+}
+
+static bool makes_all(const orw_comm *comm) {
+    tally all = {.held = -1, .fails = -1};
+    return orw_deal(comm, PIECES, work, &all) == ORW_OK && made_once(comm, &all) == PIECES;
+}
+
+static void check_without_shared_memory(const orw_comm *comm) {
+    struct rlimit before;
+    getrlimit(RLIMIT_FSIZE, &before);
+    setrlimit(RLIMIT_FSIZE, &(struct rlimit){0, before.rlim_max});
+    const bool made = makes_all(comm);
+    setrlimit(RLIMIT_FSIZE, &before);
+    ok(made, "without shared memory each piece is made once");
+}
+
+static void check_nodes(int ranks_per_node) {
+    static const struct {
+        const char *name;
+        bool safe;
+    } libraries[] = {{"Open MPI v3.1.6", false}, {"Open MPI v4.1.7a1", false}, {"Open MPI v5.0.3", false},
+                     {"Open MPI v4.1.8", true},  {"Open MPI v5.0.10", true},   {"MPICH Version: 4.0.2", true}};
+    orw_comm *comm;
+    mock.ranks_per_node = ranks_per_node;
+    if (!ok(orw_comm_begin(NULL, NULL, &comm) == ORW_OK, "nodes of %d ranks", ranks_per_node)) return;
+    for (size_t i = 0; i < sizeof libraries / sizeof *libraries; i++) {
+        mock.library = libraries[i].name;
+        mock.other_thread_called = false;
+        ok(makes_all(comm) && mock.other_thread_called == (libraries[i].safe && orw_comm_rank(comm) == 0),
+           "%s is called from %s", mock.library, libraries[i].safe ? "a second thread" : "the main thread only");
+    }
+    check_busy_and_failing(comm);
+    orw_comm_end(&comm, ORW_OK);
+}
+
 int main(int argc, char **argv) {
     orw_comm *comm;
+    mock.main_thread = pthread_self();
+    setenv("OMPI_MCA_pml", "ob1", 1); /* not UCX: the real library may be older than the mock says */
     if (orw_comm_begin(&argc, &argv, &comm) != ORW_OK) return ORW_EXIT_ERROR;
     const int ranks = orw_comm_size(comm), counts[] = {0, 1, 2, PIECES};
     tap_speak(orw_comm_rank(comm) == 0);
@@ -57,13 +132,12 @@ int main(int argc, char **argv) {
         ok(orw_deal(comm, counts[k], work, &all) == ORW_OK && made_once(comm, &all) == counts[k],
            "%d pieces are made, each once", counts[k]);
     }
-    for (int rank = 0; rank < 2 && rank < ranks; rank++) {
-        tally slow = {.held = ranks > 1 ? rank : -1, .fails = -1}, bad = {.held = -1, .fails = rank, .sleeps = 20000};
-        ok(orw_deal(comm, PIECES, work, &slow) == ORW_OK && made_once(comm, &slow) == PIECES,
-           "while rank %d is busy with one piece, the others make the rest", rank);
-        ok(orw_deal(comm, PIECES, work, &bad) == ORW_ERR_INPUT && strstr(orw_error_text(), "fails") &&
-               made_once(comm, &bad) < PIECES / 2,
-           "a failure on rank %d reaches all, and the rest is not begun", rank);
+    check_busy_and_failing(comm);
+    ok(!mock.other_thread_called, "on one node only the main thread calls MPI");
+    if (ranks > 2) {
+        check_without_shared_memory(comm);
+        check_nodes(1);
+        check_nodes(2);
     }
     check_merge(comm);
     const int failed = done_testing();
