@@ -85,6 +85,7 @@ struct orw_tiles {
 struct orw_tile_product {
     int tiles, channels, outputs; /* outputs: a multiple of the vector width */
     float *dense;                 /* scratch for `tiles` times the blocks of channels and of outputs */
+    const float *weights_end;     /* winograd_product prefetches weights up to here */
 };
 
 /* z = x scale + shift per channel of one image, y = z or silu(z). */

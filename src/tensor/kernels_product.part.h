@@ -28,7 +28,8 @@ INLINE void product_tile(const int ROWS, const int VECTORS, const float *a, cons
     }
     UNROLL(4) for (int k = 0; k < summed; k++) {
         vector w[2];
-        if (WIDTH == 8) __builtin_prefetch(b + 32 * VECTORS * WIDTH); /* Zen 3: 1 to 3 % */
+        /* Zen 3: 1 to 3 %. The address may lie past the end of b, where C allows no pointer arithmetic. */
+        if (WIDTH == 8) __builtin_prefetch((const void *)((uintptr_t)b + 32 * VECTORS * sizeof(vector)));
         UNROLL(2) for (int v = 0; v < VECTORS; v++) w[v] = load(b + v * WIDTH);
         UNROLL(28) for (int i = 0; i < ROWS; i++) {
             const vector x = broadcast(a[i]);

@@ -19,9 +19,10 @@ static void winograd_product(const struct orw_tile_product *p, const float *v, c
         const int most = vectors == 3 ? 9 : LONGEST, pieces = (p->tiles + most - 1) / most;
         const int lines = plan.taps * vectors * WIDTH, share = (lines + pieces - 1) / pieces;
         const float *next = u + (size_t)lines * ORW_BLOCK;
+        const int ahead = smaller(lines, (int)((p->weights_end - next) / ORW_BLOCK));
         for (int piece = 0, first = 0, length; piece < pieces; piece++, first += length) {
             /* The weights of a wide layer are in no near cache: each piece fetches a share of those that come next. */
-            for (int line = piece * share; line < smaller(lines, (piece + 1) * share); line++)
+            for (int line = piece * share; line < smaller(ahead, (piece + 1) * share); line++)
                 __builtin_prefetch(next + (size_t)line * ORW_BLOCK, 0, 2);
             length = (p->tiles - first) / (pieces - piece);
             const struct place to = {m + (size_t)(first * p->outputs + n), 0, (size_t)p->outputs, WIDTH};

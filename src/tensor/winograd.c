@@ -56,8 +56,10 @@ static size_t transformed_count(int tiles, int channels) {
 /* Its `dense` is NULL where there is no memory. */
 static struct orw_tile_product product_of(orw_tape *tape, int tiles, int channels, int outputs) {
     const size_t blocks = (size_t)(orw_blocks(channels) + orw_blocks(outputs));
-    return (struct orw_tile_product){tiles, channels, outputs,
-                                     orw_tape_floats(tape, blocks * (size_t)tiles * ORW_BLOCK)};
+    return (struct orw_tile_product){.tiles = tiles,
+                                     .channels = channels,
+                                     .outputs = outputs,
+                                     .dense = orw_tape_floats(tape, blocks * (size_t)tiles * ORW_BLOCK)};
 }
 
 /* ---- one convolution, forward or for the input gradient ---- */
@@ -102,10 +104,12 @@ static bool pass_prepare(orw_tape *tape, const struct extents *e, const struct o
     p->transformed = orw_tape_floats(tape, transformed_count(tiles, order->summed));
     p->products = orw_tape_floats(tape, NUMBERS * position_of(tiles, outputs));
     p->by_row = tiles >= p->in.total;
-    p->weights = orw_tape_floats(tape, (size_t)(p->by_row ? SIDE_IN : NUMBERS) * p->weights_position);
+    const size_t weights = (size_t)(p->by_row ? SIDE_IN : NUMBERS) * p->weights_position;
+    p->weights = orw_tape_floats(tape, weights);
     p->initial = orw_tape_floats(tape, (size_t)outputs);
     p->product = product_of(tape, tiles, order->summed, outputs);
     if (!p->transformed || !p->products || !p->weights || !p->initial || !p->product.dense) return false;
+    p->product.weights_end = p->weights + weights;
     if (!weights_prepare(tape, order, w, p)) return false;
     memset(p->initial, 0, (size_t)outputs * sizeof(float));
     if (b) memcpy(p->initial, b, (size_t)order->outputs * sizeof(float));
