@@ -73,6 +73,8 @@ static orw_status look(watching *w) {
         watch_read(&w->runs.runs[i]);
         if (*shown && strcmp(shown, w->runs.runs[i].path) == 0) w->chosen = i;
     }
+    for (watch_run *run = w->runs.runs; run < w->runs.runs + w->runs.count; run++)
+        if (run->state == WATCH_RUNNING && watch_is_stopped(&w->runs, run)) run->state = WATCH_STANDING;
     if (!w->wanted) return ORW_OK;
     for (int i = 0; i < w->runs.count && w->chosen < 0; i++)
         if (strstr(w->runs.runs[i].path + strlen(w->directory), w->wanted)) w->chosen = i;

@@ -32,6 +32,8 @@ typedef struct watch_runs {
 orw_status watch_find(const char *directory, watch_runs *runs);
 /* Reads what has changed since. A file that cannot be read is a run's state, not a failure. */
 void watch_read(watch_run *run);
+/* Whether the locks show that no program works on this one of `runs`, which were all read. False without locks. */
+bool watch_is_stopped(const watch_runs *runs, const watch_run *run);
 void watch_free(watch_runs *runs);
 
 /* Points of a curve; NaN where a row has none. */

@@ -66,8 +66,8 @@ static orw_status claim(orw_program *program, const char *directory) {
     made->lock = -1;
     strcpy(made->directory, directory);
     made->next = program->claims;
-    program->claims = made; /* what was opened is closed in any case */
-    return take_lock(directory, path, LOCK_EX, 0, &made->lock);
+    program->claims = made;                                       /* what was opened is closed in any case */
+    return take_lock(directory, path, LOCK_EX, 0.5, &made->lock); /* `orw watch` holds it for an instant */
 }
 
 /* A new model in place of one that `moves` has other bits, which an interrupted run could not go on with. */

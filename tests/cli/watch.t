@@ -137,4 +137,24 @@ report $? "its results are those of one that nobody watched" || cat same
 run "$orw" watch watched
 like "$out" "orw-alpha0-seed1.*100 % complete" "a finished run is complete"
 
+# A run that was stopped a moment ago. flock stands in for the program.
+experiment=watched/target_image
+stopped=$experiment/runs/orw-alpha0-seed1
+rm $stopped/policy.h5
+touch $stopped/run.h5
+like "$("$orw" watch watched)" " 0 running, 1 stand" "a stopped run is not running"
+like "$(cd $stopped && "$orw" watch .)" " 0 running, 1 stand" "also seen from its own folder"
+if command -v flock > /dev/null; then
+    like "$(flock $experiment/.lock "$orw" watch watched)" " 1 running, 0 stand" "it is while a program holds the experiment"
+    like "$(flock -s $experiment/.lock "$orw" watch watched)" " 0 running" "not while tasks of an array work on other runs"
+    like "$(flock -s $experiment/.lock flock $experiment/runs/.orw-alpha0-seed1.lock "$orw" watch watched)" " 1 running" "but while its own task does"
+    cp -r $stopped $experiment/runs/next
+    touch -d '5 seconds ago' $stopped/run.h5
+    like "$(flock $experiment/.lock "$orw" watch watched)" "orw-alpha0-seed1.*stands still" "not while the program works on another run"
+else
+    skip "flock is not installed"
+fi
+rm $experiment/.lock
+like "$("$orw" watch $stopped)" " 1 running" "without a lock, the age of its file decides"
+
 done_testing
