@@ -1,8 +1,6 @@
 # shellcheck shell=bash disable=SC2154,SC2034 # shares its variables with submit.sh
-# cost.sh - what jobs/submit.sh finds out before it submits anything: missing downloads, the cost of each experiment, the memory to ask for,
+# cost.sh - what jobs/submit.sh finds out before it submits anything: missing downloads, the cost of each experiment,
 # and what could never start or be saved.
-
-declare -A megabytes=() # per rank, by experiment; none: the cluster's default
 
 # ---------------------------------------------------------------- downloads
 
@@ -15,10 +13,22 @@ refuse_downloads() {
 
 # ---------------------------------------------------------------- the partition
 
-# sinfo of the partitions that a job may go to. Nothing where that is not known, as where sbatch is told the partition by other means.
+# The last value that ORW_SBATCH gives an option. sbatch accepts abbreviations, so PREFIX is the shortest one.
+sbatch_option() { # sbatch_option PREFIX [LETTER]
+    local pattern=".*[[:space:]](--$1[a-z-]*[=[:space:]]${2:+|-$2})[[:space:]]*([^[:space:]]+)"
+    [[ ! " $ORW_SBATCH" =~ $pattern ]] || echo "${BASH_REMATCH[2]}"
+}
+
+# sbatch itself refuses what is no number.
+cpus_per_rank() { sbatch_option cpus-per-t c | grep -x '[1-9][0-9]*' || echo 1; }
+ranks_per_node() { sbatch_option 'n?tasks-per-n' | grep -x '[1-9][0-9]*' || echo "$ORW_RANKS_PER_NODE"; }
+
+# sinfo of the partitions that a job may go to. Nothing where that is not known.
 about_partition() { # about_partition FORMAT [OPTION...]: the fields of FORMAT
-    uses_slurm && [[ " $ORW_SBATCH" != *' -p'* && $ORW_SBATCH != *--partition* ]] || return 0
-    local named=${ORW_PARTITION:-${SBATCH_PARTITION:-}}
+    uses_slurm || return 0
+    local named
+    named=$(sbatch_option part p)
+    : "${named:=${ORW_PARTITION:-${SBATCH_PARTITION:-}}}"
     { slurm sinfo --noheader "${@:2}" ${named:+"--partition=$named"} --format="%P $1" 2> /dev/null || true; } |
         awk -v named="$named" 'NF > 1 && (named != "" || $1 ~ /\*$/) { sub(/^[^ ]* /, ""); print }'
 }
@@ -26,19 +36,10 @@ about_partition() { # about_partition FORMAT [OPTION...]: the fields of FORMAT
 partition_size() { about_partition %C --summarize | awk -F / '$4 + 0 > most { most = $4 + 0 } END { if (most) print most }'; }
 
 check_cpus() {
-    local cpus
-    cpus=$(partition_size)
-    [ "$ranks" -le "${cpus:-$ranks}" ] || die "$experiment: found $ranks ranks, expected at most the partition's $cpus CPUs: the job would wait for ever (--ranks)"
-}
-
-# How many ranks of so many megabytes the partition holds; "unknown" where SLURM was not told its nodes' memory, and refuses to give any.
-ranks_that_fit() { # ranks_that_fit PER_RANK [PER_NODE]
-    about_partition '%N %c %m' --Node | awk -v need="$1" -v common="${2:-0}" -v each="${ORW_RANKS_PER_NODE:-0}" -v ranks="$ranks" '
-        seen[$1]++ { next }
-        { fit = $3 > common ? int(($3 - common) / need) : 0; if ($2 < fit) fit = $2; if ($3 > 1) told = 1 }
-        each && fit < (each < ranks ? each : ranks) { next }
-        { all += fit }
-        END { print !NR ? ranks : told ? all + 0 : "unknown" }'
+    local cpus each found="$ranks ranks"
+    cpus=$(partition_size) each=$(cpus_per_rank)
+    [ "$each" -eq 1 ] || found+=" of $each CPUs"
+    [[ -z $cpus || $((ranks * each)) -le $cpus ]] || die "$experiment: found $found, expected at most the partition's $cpus CPUs: the job would wait for ever (--ranks)"
 }
 
 # A quality of service may allow more than the partition.
@@ -65,23 +66,6 @@ sum_of_jobs() {
         { jobs++; wall = $2 / ranks + $3; all += wall * ranks; longest = most(longest, wall); memory = most(memory, $6); scores += $7 }
         { step = most(step, most($4, $5 / ranks)); node = most(node, $8) }
         END { if (jobs) printf "%d %.0f %.0f %.0f %.0f %.0f %.0f\n", jobs, all, longest, step, memory, scores, node }'
-}
-
-# Half as much again as the estimate, or the estimate, if the partition has that. A rank may be alone on its node, unless the site says
-# otherwise. Nothing is asked for where a part is unknown: a reward's program, the text encoders of sd3.
-choose_memory() { # choose_memory PER_RANK PER_NODE SCORES
-    local fit together=${ORW_RANKS_PER_NODE:-1} need
-    [[ $ORW_SBATCH != *--mem* && -z ${SBATCH_MEM_PER_CPU:-}${SBATCH_MEM_PER_NODE:-} ]] || return 0
-    fit=$(ranks_that_fit "$1" "$2")
-    [ "$fit" != unknown ] || return 0
-    [ "$fit" -ge "$ranks" ] ||
-        die "$experiment: found $ranks ranks of $1 MiB, expected at most the $fit that the partition's memory holds (--ranks, ORW_RANKS_PER_NODE)"
-    [[ $3 -eq 0 && $configuration != *$'\n'\[sd3\]* ]] || return 0
-    together=$((ranks % together ? ranks % together : together)) # on the last node
-    need=$(($1 + $2 / together))
-    for need in $((need * 3 / 2 + 128)) $need; do
-        if [ "$(ranks_that_fit "$need")" -ge "$ranks" ]; then megabytes[$experiment]=$need; return; fi
-    done
 }
 
 check_steps() { # check_steps WALL STEP

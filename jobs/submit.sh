@@ -10,6 +10,9 @@ root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 . "$root/scripts/downloads.sh"
 . "$root/scripts/stage-times.sh"
 . "$root/jobs/cost.sh"
+. "$root/jobs/memory.sh"
+. "$root/jobs/environment.sh"
+forget_outer_job
 
 me=submit.sh heading='Usage: jobs/submit.sh' alone=./reproduce.sh
 if through_orw; then
@@ -278,9 +281,8 @@ submit() {
     [ -z "$ORW_PARTITION" ] || words+=("--partition=$ORW_PARTITION")
     [ -z "$ORW_ACCOUNT" ] || words+=("--account=$ORW_ACCOUNT")
     [ -z "$ORW_RANKS_PER_NODE" ] || words+=("--ntasks-per-node=$((ORW_RANKS_PER_NODE < ranks ? ORW_RANKS_PER_NODE : ranks))")
-    [ -z "${memory:-}" ] || words+=("--mem-per-cpu=${memory}M")
     # shellcheck disable=SC2206
-    [ -z "$ORW_SBATCH" ] || words+=($ORW_SBATCH)
+    words+=($memory $ORW_SBATCH)
     [[ $ORW_SBATCH != *--comment* ]] || words+=("--comment=$comment") # the last one counts
     for word in "$@"; do
         case $word in --array=*) array=${word#--array=} ;; esac
@@ -335,7 +337,7 @@ ranks_of() { # of the experiment whose configuration is in $answer
 
 submit_experiment() {
     local experiment=$1 driver=${1%%-*} config=${tree}experiments/$1/$profile.conf answer answered purpose ranks models runs settings plan
-    local memory=${megabytes[$1]:-}
+    local memory=${memory_options[$1]:-}
     [ -z "$own" ] || driver=orw config=$own
     ask "$experiment" --print-config
     ranks_of

@@ -5,9 +5,14 @@
 # 0, what attend returns says nothing, and the question is what the program has completed. A launcher that is only starting loses a signal, or
 # dies of it: it is sent again until the program ends.
 
-# A host that vanished is missed after 10 + 3 x 5 seconds; Open MPI's own patience is 8 minutes. What the environment says counts.
-export OMPI_MCA_oob_tcp_keepalive_time="${OMPI_MCA_oob_tcp_keepalive_time:-10}"
-export OMPI_MCA_oob_tcp_keepalive_intvl="${OMPI_MCA_oob_tcp_keepalive_intvl:-5}"
+# mpirun misses a host that vanished after five intervals, a quarter later than the ranks do and after 25 seconds at the earliest; Open MPI's
+# default is 8 minutes. A time of 0 switches its keepalive off. What the environment says counts.
+keepalive_interval=5
+if [[ ${ORW_NODE_TIMEOUT:-} =~ ^0*([0-9]{1,5})$ ]]; then # the programs refuse what is no number
+    keepalive_interval=$((BASH_REMATCH[1] == 0 ? 0 : BASH_REMATCH[1] < 20 ? 5 : (BASH_REMATCH[1] + 3) / 4))
+fi
+export OMPI_MCA_oob_tcp_keepalive_time="${OMPI_MCA_oob_tcp_keepalive_time:-$((2 * keepalive_interval))}"
+export OMPI_MCA_oob_tcp_keepalive_intvl="${OMPI_MCA_oob_tcp_keepalive_intvl:-$((keepalive_interval ? keepalive_interval : 5))}"
 export OMPI_MCA_oob_tcp_keepalive_probes="${OMPI_MCA_oob_tcp_keepalive_probes:-3}"
 # Open MPI 5's launcher reads them under another prefix.
 export PRTE_MCA_oob_tcp_keepalive_time="${PRTE_MCA_oob_tcp_keepalive_time:-$OMPI_MCA_oob_tcp_keepalive_time}"

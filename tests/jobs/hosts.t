@@ -71,11 +71,12 @@ clear_hosts() { for space in $here $there; do ip netns pids $space | xargs -r ki
 
 # The ranks' own watch, under any launcher.
 start ORW_NODE_TIMEOUT=2
-ranks_there() { ip netns pids $there | while read -r pid; do ! grep -qx target_image "/proc/$pid/comm" || echo "$pid"; done; }
-slow=$(ranks_there)
-kill -STOP "$slow" && sleep 4
+ranks_in() { ip netns pids "$1" | while read -r pid; do ! grep -qx target_image "/proc/$pid/comm" || echo "$pid"; done; }
+suspended=$(ranks_in $here)
+kill -STOP "$(ranks_in $there)" "$suspended" && sleep 3
+kill -CONT "$suspended" && sleep 3
 kill -0 $job && ! grep -q 'node lost' two.log
-report $? "a rank that does nothing for twice the timeout is not taken for lost"
+report $? "neither a suspension beyond the timeout nor a rank that stays stopped is taken for a lost node"
 vanish "orw: error: node lost: orw-here cannot reach orw-there"
 clear_hosts
 wait $job
@@ -93,12 +94,5 @@ is "$status $(grep -c "^orw: error: ORW_NODE_TIMEOUT: found 'soon', expected sec
 "$program" "$config" $tiny --out two > more.log 2>&1
 is $? 0 "the same command goes on"
 is "$("$ORW_ROOT/scripts/same-results.sh" one two 2>&1)" "" "to the same bits"
-
-for variable in time intvl probes; do
-    unset OMPI_MCA_oob_tcp_keepalive_$variable
-    set -- "$@" "$(bash -c ". '$ORW_ROOT/scripts/attend.sh'; env" | sed -n "s/^OMPI_MCA_oob_tcp_keepalive_$variable=//p")"
-done
-[ $(($1 + $2 * $3)) -le 30 ]
-report $? "reproduce.sh and jobs miss a host within half a minute: $*"
 
 done_testing

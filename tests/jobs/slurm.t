@@ -56,7 +56,8 @@ alone=$!
 
 # No job starts until the test watches: on a busy machine they could all be done by then.
 scontrol update PartitionName=main State=DOWN
-run submit
+# It is submitted as from a job with --mem and -c, whose variables srun would refuse.
+SLURM_JOB_ID=9999 SLURM_MEM_PER_NODE=4096 SRUN_CPUS_PER_TASK=8 run submit
 is "$status" 0 "the chain is submitted: $err"
 array=$(cut -f 2,3 out/jobs/submitted.tsv | sed -n 's/\torw-smoke-target_image-runs$//p')
 is "$(squeue -h -o '%j' | sort | paste -sd ' ')" "orw-smoke-figures orw-smoke-target_image-models orw-smoke-target_image-runs" "squeue shows it"

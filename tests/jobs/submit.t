@@ -28,6 +28,7 @@ if [ -e "$here/no-sbatch-$name" ]; then
 fi
 id=$(($(cat "$here/last" 2> /dev/null || echo 100) + 1))
 echo $id > "$here/last"
+env > "$here/inherited"
 echo "$*" >> "$here/calls"
 for task in $(seq ${tasks:-1}); do echo "$id|${tasks:+$task}|$comment" >> "$here/queue"; done
 echo $id
@@ -45,6 +46,7 @@ cat > fake/sinfo << 'END'
 #!/bin/sh
 case "$*" in
     *'%N %c %m'*) cat "$here/nodes" 2> /dev/null ;;
+    *'%h'*) echo "long* ${oversubscribe:-NO}" ;;
     *'%l'*) cat "$here/limit" 2> /dev/null ;;
     *--partition=long*) echo long ;;
     *--partition=*) ;;
@@ -145,6 +147,27 @@ twice "to another cluster" at=far ORW_SBATCH='--qos=long -M far'
 twice "with a comment of the site's" ORW_SBATCH=--comment=project
 like "$err" "warning: .*--comment in ORW_SBATCH is overridden" "which is said to be overridden"
 
+# ---- from inside a job
+
+outer='SLURM_JOB_ID=99 SLURM_MEM_PER_NODE=9 SLURM_CPU_BIND=mask_cpu:0x4 SLURM_ARRAY_JOB_ID=98 SLURM_RESTART_COUNT=3 SLURM_NTASKS_PER_NODE=1
+    SLURM_TRES_PER_TASK=cpu=4 SLURM_STEP_NUM_TASKS=2 PMIX_RANK=0 SLURM_JOB_GPUS=3 CUDA_VISIBLE_DEVICES=3 TMPDIR=job.99'
+settings='SLURM_CONF=slurm.conf SLURM_MPI_TYPE=pmix PMIX_MCA_gds=hash SBATCH_QOS=long'
+inherited() { for pair in $1; do grep -x -F "$pair" inherited; done | paste -sd ' '; }
+# shellcheck disable=SC2086
+run env $outer $settings bash "$ORW_ROOT/jobs/submit.sh" smoke --only target_image --out out
+is "$status $(inherited "$outer")" "0 " "jobs inherit nothing that describes the submitter's job"
+is "$(inherited "$settings")" "$settings" "but the user's settings"
+forget
+
+# ---- mpirun's keepalive follows ORW_NODE_TIMEOUT
+
+keepalive() { # keepalive TIMEOUT: interval, probes and idle time, for Open MPI 4 and 5
+    env -i PATH="$PATH" ORW_NODE_TIMEOUT="$1" bash -euc ". '$ORW_ROOT/scripts/attend.sh'; env" | sort | sed -n 's/.*_keepalive_.*=//p' | paste -sd ' '
+}
+is "$(keepalive '')" "5 3 10 5 3 10" "by default mpirun misses a host after 25 seconds"
+is "$(keepalive 600)" "150 3 300 150 3 300" "never before the ranks do"
+is "$(keepalive 0)" "5 3 0 5 3 0" "and not at all with a timeout of 0"
+
 # ---- the cost comes first
 
 # Of each job: core-seconds, seconds on each rank, longest piece and update, MiB per rank, scores not counted, MiB per node.
@@ -153,13 +176,21 @@ asks() { # asks MEMORY NAME OPTION...
     memory=$1 name=$2
     shift 2
     run submit "$@"
-    is "$status $(grep -o -e '--mem[^ ]*' calls | paste -sd ' ')" "0 $memory" "$name" || tap_show errors "$err"
+    is "$status $(grep -o -E -e '--mem(-per-cpu)?=[^ ]*( --ntasks-per-node=[0-9]*)?' calls | paste -sd ' ')" "0 $memory" "$name" || tap_show errors "$err"
     forget
 }
 cost 10 10 0
 asks "--mem-per-cpu=1628M --mem-per-cpu=1628M" "models and runs ask for the estimate and half as much again"
 like "$(printf '%s\n' "$out" | sed -n 2p)" "^# target_image  *2  *4  *102  *25.2 h  *1000$" "jobs, ranks, core-hours, the longest job, memory"
 ORW_SBATCH=--mem=1G asks "--mem=1G --mem=1G --mem=1G" "the site's own request wins"
+printf 'long* a 32 8000\n' > nodes
+for option in --cpus-per-task=8 '-c2 --mem-bind=local --exclusive=user -c 8'; do
+    ORW_SBATCH=$option asks "--mem-per-cpu=204M --mem-per-cpu=204M" "$option: a rank's memory is divided among its CPUs"
+done
+ORW_SBATCH=--exclusive asks "--mem=6512M --mem=6512M" "whole nodes are asked for the memory of their ranks"
+printf 'long* a 32 5000\nlong* b 32 5000\n' > nodes
+oversubscribe=EXCLUSIVE ORW_SBATCH='-p long' asks "--mem=3256M --ntasks-per-node=2 --mem=3256M --ntasks-per-node=2" \
+    "also where the partition gives only whole nodes; ranks that one cannot hold are spread"
 printf 'long* a 8 5000\nshort a 8 5000\nshort b 8 99000\n' > nodes
 asks "--mem-per-cpu=1000M --mem-per-cpu=1000M" "no more than the partition has"
 printf 'long* a 8 1\n' > nodes
