@@ -54,7 +54,7 @@ score 'kill "STOP", getppid; select undef, undef, undef, 1.2; kill "CONT", getpp
 is "$status $err" "0 " "a suspension does not count against the time limit"
 
 tmp=${TMPDIR:-/tmp} launch="$ORW_MPIRUN -n 1"
-score '@r = `$ENV{ORW_MPIRUN} -n 1 echo 7 < /dev/null`'
+score '@r = `$ENV{ORW_MPIRUN} -n 1 echo 7 < /dev/null` or die'
 is "$status $(tail -n 1 tap.out | cut -f 2)" "0 7" "a reward can call mpirun under mpirun"
 
 train() { # train STEP OUT [OPTION...]
