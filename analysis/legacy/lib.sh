@@ -99,6 +99,9 @@ gnuplot_to() {
 # Of all figures, or of the one that was asked for, EXPERIMENT/NAME.
 is_wanted() { [[ "${wanted-}" != */[a-z]* ]] || [ "$wanted" = "${figures##*/}/$1" ]; }
 
+# The same, or a possible part of the page that was asked for. A user's own page may have any name.
+is_needed() { is_wanted "$1" || [[ "$wanted" = */page-* || -n ${ORW_EXPERIMENT:-} ]]; }
+
 # For a string of gnuplot between single quotes, of one line.
 quoted() {
     local text=${1//[[:cntrl:]]/ }

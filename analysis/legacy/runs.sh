@@ -166,6 +166,7 @@ mean_of() { # mean_of FILE COLUMN; of its numbers, as not every awk knows nan
 draw_bands() {
     local name=$1 quantity=$2 ylabel=$3 column=$4 table=$5 against=$6 xlabel=$7 claims=$8 base=$9 setting method alpha label tables run
     local files='' labels='' styles='' sources='' seeds='' inputs smooth='' note='' these='' kinds='' low high most=0 over level rests=''
+    is_needed "$name" || return 0
     # Rewards of one round are of few samples: their moving mean is drawn. Evaluations are drawn as they are.
     if [ "$table" = metrics ]; then
         smooth='--smooth 5'
@@ -211,6 +212,7 @@ draw_bands() {
 draw_pairs() {
     local name=$1 quantity=$2 xname=$3 xlabel=$4 yname=$5 ylabel=$6 claims=$7
     local files='' kinds='' labels='' styles='' sources='' kind=0 method alpha label run columns x='' y='' has
+    is_needed "$name" || return 0
     shift 7
     for setting in "$@"; do
         IFS='|' read -r method alpha label <<< "$setting"

@@ -150,7 +150,7 @@ chmod +x measuring
 stub_tool 'data.train\tsprites:7:200 sha256 00\nrun.reward\tjpeg_size\nconfiguration\treward = jpeg_size\\n[reward]\\nquality = 80\\nfiles =\\n[sprites]\\nseed = 7\\nbackground = smooth\\n\n' \
     '# round update reward_mean distance loss\n0\t0\t-1.3\t0\t2\n1\t10\t-0.9\t0.1\t1\n'
 mkdir blind && printf '#!/bin/sh\n' > blind/gnuplot && chmod +x blind/gnuplot # tables are what counts
-PATH=$PWD/blind:$PATH ORW=$PWD/measuring "$ORW_ROOT/analysis/figures.sh" drawn quick > log 2>&1
+PATH=$PWD/blind:$PATH ORW=$PWD/measuring "$ORW_ROOT/analysis/figures.sh" drawn quick compression/frechet_vs_alpha > log 2>&1
 like "$(cat asked)" "reward jpeg_size --set reward.quality=80 --set sprites.background=smooth --dataset sprites:7:8000 --judge .*classifier_b/model.h5" \
     "samples are held against images made as the run's, scored as the run does"
 is "$(tail -n 1 drawn/figures/data/compression/runs/orw-alpha0-seed1/tilted.tsv | tr '\t' ' ') $(tail -n 1 drawn/figures/data/compression/runs/orw-alpha0.3-seed1/tilted.tsv | tr '\t' ' ')" \

@@ -55,6 +55,7 @@ weights_in_words() { # weights_in_words PAPER
 # against_alpha NAME QUANTITY YLABEL CLAIMS BASE LEVEL LEVEL_LABEL PAPER COLUMN|LABEL...
 against_alpha() {
     local name=$1 quantity=$2 ylabel=$3 claims=$4 base=$5 level=$6 level_label=$7 paper=$8 setting file files='' labels='' least=0
+    is_needed "$name" || return 0
     [ "$name" != reward_vs_alpha ] || least=''
     shift 8
     for setting in "$@"; do
@@ -80,6 +81,7 @@ join_ends() { # alpha<TAB>x<TAB>half width<TAB>y<TAB>half width
 # frontier NAME QUANTITY XCOLUMN XLABEL YCOLUMN YLABEL CLAIMS DATA PAPER: one column at the end against another.
 frontier() {
     local name=$1 quantity=$2 x=$3 xlabel=$4 y=$5 ylabel=$6 claims=$7 images=$8 paper=$9 run at base='' method
+    is_needed "$name" || return 0
     if [ -z "$(at_end "$x")" ] || [ -z "$(at_end "$y")" ]; then
         say "skipped $name: no complete run has $x and $y"
         return 0

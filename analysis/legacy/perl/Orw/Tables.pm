@@ -10,6 +10,7 @@ use Orw::Text qw(quoted warning);
 our @EXPORT_OK = qw(lines_of read_table read_list read_pairs read_provenance column number last_of first_of at_x t_value interval differences tables_below);
 
 our $LARGEST = 64 << 20; # bytes; a table of a run has some thousand lines
+my $NUMBER = qr/[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?/;
 my $CONTROL = qr/[\x00-\x08\x0b-\x1f\x7f]/;
 
 # A file's lines, without their ends; undef where there is none, and with a warning where it cannot be what was asked for, as it holds
@@ -67,7 +68,7 @@ sub read_table {
             my $where = 'line ' . ($i + 1);
             return refused($path, sprintf '%s has %d cells, expected %d', $where, scalar @cells, scalar @{ $table->{names} })
                 if @cells != @{ $table->{names} };
-            for (grep { !is_number($_) && !/^[-+]?(nan|inf)\z/i } @cells) {
+            for (grep { !/\A$NUMBER\z/o && !/^[-+]?(nan|inf)\z/i } @cells) {
                 return refused($path, "$where: " . quoted($_) . ' is no number' . (/^[-+]?\d+,\d/ ? ', expected a decimal point' : ''));
             }
             push @{ $table->{rows} }, \@cells;
@@ -112,26 +113,35 @@ sub read_provenance {
     return @pairs;
 }
 
+sub index_of {
+    my ($table, $name) = @_;
+    my $i = 0;
+    for (@{ $table ? $table->{names} : [] }) { $_ eq $name ? return $i : $i++ }
+    return undef;
+}
+
 # All values of a column that are numbers; an empty list where there is none of that name.
 sub column {
     my ($table, $name) = @_;
-    return unless $table;
-    my ($i) = grep { $table->{names}[$_] eq $name } 0 .. $#{ $table->{names} };
-    return unless defined $i;
+    my $i = index_of($table, $name) // return;
     return map { number($_->[$i]) } @{ $table->{rows} };
 }
-
-sub is_number { return $_[0] =~ /^[-+]?(\d+\.?\d*|\.\d+)([eE][-+]?\d+)?\z/ }
 
 # A finite number, or undef.
 sub number {
     my ($text) = @_;
-    return undef unless defined $text && is_number($text);
+    return undef unless defined $text && $text =~ /\A$NUMBER\z/o;
     return abs($text) < 9**9**9 ? $text + 0 : undef;
 }
 
-sub first_of { my @values = column(@_); return @values ? $values[0] : undef }
-sub last_of { my @values = column(@_); return @values ? $values[-1] : undef }
+sub cell_of {
+    my ($row, $table, $name) = @_;
+    my $i = index_of($table, $name);
+    return defined $i && @{ $table->{rows} } ? number($table->{rows}[$row][$i]) : undef;
+}
+
+sub first_of { return cell_of(0, @_) }
+sub last_of { return cell_of(-1, @_) }
 
 # The value of column y where column x (ascending) is `at`, by straight lines between the rows.
 sub at_x {
