@@ -11,9 +11,10 @@ cp -r "$ORW_ROOT/experiments/compression-digits" "$ORW_ROOT/experiments/profiles
 echo 'needs_install() { :; }' > tree/scripts/needs.sh
 printf '#!/bin/sh\necho cc something.c\n' > tools/make
 chmod +x tools/make
+"$ORW_ROOT/tests/smoke" few > /dev/null # fewer test digits for the classifiers
 reproduce() {
     PATH=$PWD/tools:$PATH tree/reproduce.sh --out "$PWD/out" --np 2 --set finetune.rounds=40 --set finetune.warmup=0 --set evaluate.count=64 \
-        --set quality.images=100 --set run.orw.alpha=0,0.1,0.5,1 "$@"
+        --set quality.images=100 --set "data.test=idx:$PWD/few/digits,$PWD/few/labels" --set run.orw.alpha=0,0.1,0.5,1 "$@"
 }
 run reproduce
 is "$status" 0 "the stage all: $err"

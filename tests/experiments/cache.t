@@ -48,9 +48,11 @@ else
 fi
 go judged --set "$cache" --set evaluate.metrics=dino --set "dino.model=$ORW_ROOT/tests/encoder/towers/dinov2" --set dino.images=0
 is "$status $hits" "0 4" "nor does the judge"
+"$ORW_ROOT/tests/smoke" few > /dev/null # fewer test digits for the classifiers
 for score in probability logit; do
     "$BUILD/bin/orw" run "$ORW_ROOT/experiments/target_image/quick.conf" --out "$score" --run orw/alpha0-seed1 --set run.seeds=1 --set finetune.rounds=1 \
-        --set evaluate.count=64 --set "samples.cache=$PWD/digits" --set "even_digit.score=$score" -v > log 2>&1
+        --set evaluate.count=64 --set evaluate.metrics= --set quality.images=100 --set data.test=idx:few/digits,few/labels \
+        --set "samples.cache=$PWD/digits" --set "even_digit.score=$score" -v > log 2>&1
 done
 is "$(grep -c 'takes its samples from samples.cache' log)" 1 "nor a reward's own key"
 for setting in run.seeds=2 solver.steps=3 finetune.batch=8 finetune.clamp=true parallel.piece=1 pretrain.updates=9; do

@@ -4,7 +4,7 @@
 
 orw=$BUILD/bin/orw
 program=$BUILD/bin/target_image
-smoke=$("$ORW_ROOT/tests/smoke" smoke)
+smoke=$("$ORW_ROOT/tests/smoke" smoke fast)
 sprites="$BUILD/bin/compression $ORW_ROOT/experiments/compression/smoke.conf --set data.set=sprites --stage base"
 tiny='--stage base --set pretrain.updates=3 --set pretrain.batch=8'
 digest() { "$orw" info "$1" | sed -n 's/^  parameters@xxh64  *//p'; }
@@ -13,6 +13,28 @@ photographs=${ORW_PHOTOGRAPHS:-/nowhere}
 unset ORW_DATA
 
 # ---- what is there
+
+# take_all CONF DRIVER: one run takes all models of a configuration. It needs their training data, but few test images and prompts.
+take_all() {
+    rest='--stage base'
+    "$BUILD/bin/$2" --markdown > keys.md
+    for other in "$ORW_ROOT/data/models/$1"-*.h5; do
+        other=$(basename "$other" .h5)
+        [ "${other%-*}" = "$1" ] && grep -q -F "| \`${other##*-}.init\` " keys.md || continue # of another experiment
+        rest="$rest --stage rewards --set ${other##*-}.init=$other"
+    done
+    case $1 in
+        scenes) rest="$rest --set prompts.samples=1 --set prompts.candidates=8 --set prompts.others_samples=2" ;;
+        sprites) rest="$rest --set data.test=sprites:2:200" ;;
+        mnist | digits-latent) rest="$rest --set data.test=idx:smoke/digits,smoke/labels" ;;
+    esac
+    case $2 in compression | target_image) rest="$rest --set quality.images=100" ;; esac
+    # shellcheck disable=SC2086
+    run "$BUILD/bin/$2" "$ORW_ROOT/data/models/$1.conf" $rest --set "base.init=$1" --set pretrain.teacher=none --set evaluate.count=16 \
+        --set solver.steps=1 --set parallel.shards=4 --out "bundled-$1-$2"
+    is "$status" 0 "$2 takes what $1.conf has made: $(tail -n 1 tap.err)"
+    cp tap.err "bundled-$1-$2.log"
+}
 
 # NAME.h5 is the base model that NAME.conf makes, NAME-PLACE.h5 what it makes in the folder PLACE. Those of photographs need them.
 for file in "$ORW_ROOT"/data/models/*.h5; do
@@ -29,30 +51,8 @@ for file in "$ORW_ROOT"/data/models/*.h5; do
         export ORW_DATA="$photographs"
     fi
     of=$("$orw" export --provenance "$file" | sed -n 's/^program\t//p')
-    if [ "$place" = base ]; then
-        run "$BUILD/bin/$of" "$ORW_ROOT/data/models/$conf.conf" --stage base --set pretrain.teacher=none --set "base.init=$name" --out "bundled-$name"
-        is "$status" 0 "data/models/$name.h5 is taken by $of: $(tail -n 1 tap.err)"
-    else # all that the stage would train is taken, in one run
-        if [ ! -e "bundled-$conf-$of.log" ]; then
-            rest=
-            for other in "$ORW_ROOT/data/models/$conf"-*.h5; do
-                other=$(basename "$other" .h5)
-                "$BUILD/bin/$of" --markdown | grep -q "^| .${other##*-}.init. " || continue # of another experiment
-                rest="$rest --set ${other##*-}.init=$other"
-            done
-            case $of in
-                text_image) rest="$rest --set prompts.samples=1" ;;
-                steering) ;;
-                *) rest="$rest --set quality.images=100" ;;
-            esac
-            # shellcheck disable=SC2086
-            run "$BUILD/bin/$of" "$ORW_ROOT/data/models/$conf.conf" --stage rewards $rest --set "base.init=$conf" --set evaluate.count=16 \
-                --set solver.steps=1 --set parallel.shards=4 --out "bundled-$conf-$of"
-            is "$status" 0 "$of takes what $conf.conf has made: $(tail -n 1 tap.err)"
-            cp tap.err "bundled-$conf-$of.log"
-        fi
-        like "$(cat "bundled-$conf-$of.log")" "^$place.init: .*/data/models/$name.h5 (" "data/models/$name.h5 is taken by $of"
-    fi
+    [ -e "bundled-$conf-$of.log" ] || take_all "$conf" "$of"
+    like "$(cat "bundled-$conf-$of.log")" "^$place.init: .*/data/models/$name.h5 (" "data/models/$name.h5 is taken by $of"
     identity "$file" > made-with.txt
     # A model whose training began with another has that one's network.
     ! grep -q '^pretrain[.]start = ' made-with.txt || "$BUILD/bin/$of" "$ORW_ROOT/data/models/$conf.conf" --identities | sed -n 's/^base\tmodel[.]/model./p' >> made-with.txt
@@ -140,7 +140,7 @@ run "$program" "$smoke" $further --set pretrain.updates=2 --set pretrain.start=n
 like "$err" "further/target_image/base was made with other settings" "from nothing it is another one"
 # shellcheck disable=SC2086
 fails "pretrain.start: .*tiny.h5 takes 0 classes, but model.classes = 10" "a model without classes, where they are asked for" \
-    "$BUILD/bin/finetune" "$ORW_ROOT/experiments/finetune/quick.conf" --set data.set=mnist:train --set data.size=28 $further --set model.classes=10 --out bad
+    "$BUILD/bin/finetune" "$ORW_ROOT/experiments/finetune/quick.conf" --set data.set=idx:smoke/digits,smoke/labels --set data.size=28 $further --set model.classes=10 --out bad
 
 # ---- bad ones
 
@@ -250,7 +250,7 @@ updates = 3
 [parallel]
 shards = 4
 END
-sed -n '/^\[data\]/,$p' "$smoke" >> published/tiny.conf
+sed -n '/^\[data\]/,+1p' "$smoke" >> published/tiny.conf
 fails "publish-model.sh: .*RESULT_DIR and NAME" "no arguments" "$publish"
 fails "nowhere: no PROGRAM/base/model.h5" "a folder without a model" "$publish" nowhere tiny
 fails "published/other.conf: not found" "a name without settings" "$publish" one other
@@ -294,7 +294,7 @@ fails "begun/target_image/base/model.h5: its training began with model [0-9a-f]*
 # shellcheck disable=SC2086
 run env OUT="$PWD/begun-measured" "$publish" begun tiny $options $begun
 is "$status" 1 "with it: $(tail -n 1 tap.err)"
-like "$out" "^| .tiny. | U-Net, fold 1, 8 channels x 1,2, .* --stage base --set pretrain.start=data/models/tiny.h5 --out results/models. |$" "the command names the start"
+like "$out" "^| .tiny. | U-Net, fold 2, 8 channels x 1,2, .* --stage base --set pretrain.start=data/models/tiny.h5 --out results/models. |$" "the command names the start"
 run "$program" published/tiny.conf --stage rewards --set solver.steps=1 --set evaluate.count=16 --set quality.images=100 --out three
 is "$status" 0 "the judges that these settings make: $(tail -n 1 tap.err)"
 fails "ROUND=1: is for flows" "a judge is not rounded" env ROUND=1 "$publish" three tiny-classifier_b

@@ -2,10 +2,11 @@
 . "$ORW_ROOT/tests/tap.sh"
 needs gnuplot
 ln -s "$BUILD" build
+"$ORW_ROOT/tests/smoke" few > /dev/null # fewer test digits for the classifiers
 # The runs of the profile quick that the page names, each much shorter.
 build/bin/target_image "$ORW_ROOT/experiments/target_image/quick.conf" --out results/quick --set finetune.rounds=6 --set evaluate.every=3 \
     --set evaluate.count=64 --set evaluate.metrics= --set quality.images=100 --run orw/alpha0-seed1,orw/alpha0-seed2,orw/alpha0.3-seed1 \
-    > run.log 2>&1 || { report 1 "a small sweep"; tail -n 3 run.log; done_testing; }
+    --set data.test=idx:few/digits,few/labels > run.log 2>&1 || { report 1 "a small sweep"; tail -n 3 run.log; done_testing; }
 
 awk '/^```sh$/ { on = 1; file = sprintf("recipe%02d.sh", ++n); next } /^```$/ { on = 0 } on { print > file }' "$ORW_ROOT/docs/results.md"
 is "$(grep -c '^```sh$' "$ORW_ROOT/docs/results.md")" "$(printf '%s\n' recipe*.sh | wc -l | tr -d ' ')" "every recipe is taken"
