@@ -44,6 +44,38 @@ static orw_status refuse_name(const orw_table_draft *draft, const char *key, con
                      draft->path, nearest);
 }
 
+/* Where the unit begins in a name like "load (kN)", at the blank; NULL: it has none. */
+static char *unit_of(char *name) {
+    char *unit = strstr(name, " (");
+    return unit ? unit : strstr(name, " [");
+}
+
+/* The only column that has this name before its unit, or -1. */
+static int find_without_unit(const orw_table_draft *draft, const char *name) {
+    const size_t length = strlen(name);
+    int column = -1, found = 0;
+    for (int c = 0; c < draft->width; c++)
+        if (strncasecmp(draft->names[c], name, length) == 0 && unit_of(draft->names[c]) == draft->names[c] + length)
+            column = c, found++;
+    return found == 1 ? column : -1;
+}
+
+/* Between blanks, "load (kN)" also reads as two words. A key may name the first, or drop the last word of the header.
+ * The column is then called "load". */
+static orw_status assign_by_word(orw_table_draft *draft, const char *key, const char *word, int place) {
+    char *last_unit = draft->width ? unit_of(draft->names[draft->width - 1]) : NULL;
+    if (place == ORW_LEFT_OUT && last_unit && strcasecmp(last_unit + 1, word) == 0) {
+        *last_unit = '\0';
+        return ORW_OK;
+    }
+    const int c = find_without_unit(draft, word);
+    if (c < 0 || (place >= 0 && draft->place[c] >= 0)) return refuse_name(draft, key, word);
+    if (place != ORW_LEFT_OUT) draft->names[c][strlen(word)] = '\0';
+    if (place == ORW_CLASS) draft->class_at = c;
+    draft->place[c] = place;
+    return ORW_OK;
+}
+
 /* Every column of this name gets the place. Capitals count only where they tell columns apart. */
 static orw_status assign(orw_table_draft *draft, const char *key, const char *word, int place) {
     ORW_LOCAL(orw_free) char *name = plain_name(word);
@@ -62,7 +94,7 @@ static orw_status assign(orw_table_draft *draft, const char *key, const char *wo
         if (place == ORW_CLASS) draft->class_at = c;
     }
     if (!found && strncmp(name, "% ", 2) == 0) return assign(draft, key, name + 2, place); /* as COMSOL's file has it */
-    return found ? ORW_OK : refuse_name(draft, key, name);
+    return found ? ORW_OK : assign_by_word(draft, key, name, place);
 }
 
 /* Places in the order of data.columns, else of the file, without gaps. */

@@ -53,9 +53,10 @@ bool orw_header_fit(orw_rows *row, int columns) {
 
 /* ---------------------------------------------------------------- units ----------------------------------------- */
 
-bool orw_header_is_units(const orw_rows *row) {
-    static const char certain[] = "mm|cm|km|nm|um|µm|μm|ft|inch|kg|mg|lb|lbf|ms|sec|kN|MN|Nm|kNm|Pa|kPa|MPa|GPa|bar|"
+static const char known_units[] = "mm|cm|km|nm|um|µm|μm|ft|inch|kg|mg|lb|lbf|ms|sec|kN|MN|Nm|kNm|Pa|kPa|MPa|GPa|bar|"
                                   "psi|ksi|Hz|kHz|MHz|GHz|rpm|deg|rad|°|°C|degC|kW|kJ|kWh|eV|mV|kV|mA|Ohm|mol|ml|dB";
+
+bool orw_header_is_units(const orw_rows *row) {
     static const char also_names[] = "m|s|g|h|t|l|N|K|V|A|W|J|in|min|%|1|-";
     int filled = 0, units = 0;
     bool sure = false;
@@ -65,10 +66,21 @@ bool orw_header_is_units(const orw_rows *row) {
         const bool bracket = *cell == '(' || *cell == '[';
         char unit[16]; /* the first of a product or quotient */
         snprintf(unit, sizeof unit, "%.*s", (int)strcspn(cell + bracket, ")]/*^"), cell + bracket);
-        const bool known = orw_is_choice(certain, unit), possible = orw_is_choice(also_names, unit);
+        const bool known = orw_is_choice(known_units, unit), possible = orw_is_choice(also_names, unit);
         filled++;
         units += known || possible;
         sure = sure || known || (possible && (bracket || strstr(cell, "/s")));
     }
     return sure && 2 * units > filled;
+}
+
+/* ---------------------------------------------------------------- split names ----------------------------------- */
+
+bool orw_header_looks_split(char *const *cells, int count) {
+    int spaced = 0;
+    for (int c = 1; c < count; c++) {
+        if (is_in_brackets(cells[c - 1], cells[c]) || orw_is_choice(known_units, cells[c])) return true;
+        spaced += cells[c][-1] == ' ';
+    }
+    return is_comment_sign(cells[0]) || (spaced > 0 && spaced < count - 1);
 }

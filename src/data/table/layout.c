@@ -157,9 +157,10 @@ static candidate follow(const orw_layout_of_text *layout, candidate above, const
     if (!above.line) return next;
     const bool adjacent = above.line == row->line - 1 && above.comment == row->comment;
     const bool covers = above.cells >= row->count;
-    next.ambiguous = (above.cells >= layout->numeric && orw_header_is_units(row)) ||
+    const bool units = above.cells >= layout->numeric && orw_header_is_units(row); /* or names like rpm and kW */
+    next.ambiguous = (units && above.cells == row->count && above.comment == row->comment) ||
                      (adjacent && covers && layout->numeric > 1 && !row->comment);
-    if (next.ambiguous || (above.comment && above.cells == row->count && layout->numeric > 1))
+    if (next.ambiguous || units || (above.comment && above.cells == row->count && layout->numeric > 1))
         next.rival = adjacent && above.ambiguous ? above.rival : above.line;
     return next;
 }

@@ -46,8 +46,10 @@ void orw_summary_note(orw_table_draft *draft, const char *cell, int line, bool i
     const int kind = kind_of(cell);
     if (kind == KINDS) return;
     orw_summary_label *label = &draft->statistics[kind];
-    if (label->count++) return;
-    *label = (orw_summary_label){.count = 1, .line = line, .row = draft->table->set.count - 1, .is_class = is_class};
+    const int count = ++label->count;
+    if (count > 1 && (orw_word_among(label->text, TOTALS) || !orw_word_among(cell, TOTALS))) return;
+    *label =
+        (orw_summary_label){.count = count, .line = line, .row = draft->table->set.count - 1, .is_class = is_class};
     snprintf(label->text, sizeof label->text, "%s", orw_text_flaw(cell) ? "a statistic" : cell);
 }
 
@@ -56,8 +58,8 @@ static bool is_category(const orw_summary_label *label, int rows) {
     return label->count > 1 && (label->is_class || (5 * label->count > rows && !orw_word_among(label->text, TOTALS)));
 }
 
-/* The first label that may be a statistic's, or NULL. It is *certain for totals at the end, and for several statistics
- * at an end of which one, like a deviation, cannot be a design. */
+/* The first label that may be a statistic's, or NULL. It is *certain for totals at the end, and for four or more
+ * statistics at an end of which one is a sum, a count or a spread. Three may be designs called Min, Std and Max. */
 static const orw_summary_label *find_label(const orw_table_draft *draft, bool *certain) {
     const int rows = draft->table->set.count;
     const orw_summary_label *first = NULL, *block = NULL;
@@ -74,7 +76,7 @@ static const orw_summary_label *find_label(const orw_table_draft *draft, bool *c
         total = total || is_total;
         no_design = no_design || kind < MEAN;
     }
-    *certain = total || (in_block > 1 && no_design);
+    *certain = total || (in_block > 3 && no_design);
     return *certain ? block : first;
 }
 

@@ -39,6 +39,8 @@ void orw_preamble_simplify(char *text);
 bool orw_header_fit(orw_rows *row, int columns);
 bool orw_header_is_note(const char *name); /* of a last column that rows may leave off */
 bool orw_header_is_units(const orw_rows *row);
+/* Does a separator seem to stand inside a name, as in "f(x,y)" or "stress, max"? The cells point into one line. */
+bool orw_header_looks_split(char *const *cells, int count);
 
 /* ---- layout.c: where a text's header and numbers stand */
 
@@ -64,7 +66,8 @@ int orw_layout_numbers(const orw_layout_of_text *layout, const orw_rows *row);
 /* ---- build.c: a table while it is read */
 
 enum { ORW_STATISTICS = 8 };
-typedef struct orw_summary_label { /* the first cell that names a kind of statistic, and how many do */
+typedef struct orw_summary_label { /* the first cell that names a kind of statistic, "Total" before others; how many do
+                                    */
     char text[80];
     int line, row, count;
     bool is_class;

@@ -170,8 +170,10 @@ static orw_status refuse_long_header(const reading *r, int cells) {
 /* If no row reaches the last name, a name may have been split, and those behind it stand over the wrong numbers. */
 static orw_status check_header_width(const reading *r) {
     const orw_table_draft *draft = r->draft;
-    if (r->widest == 0 || r->widest == draft->width || has_empty_notes(r, r->widest)) return ORW_OK;
-    if (r->layout.separator == ' ' || strcmp(orw_config_text(draft->config, "data.header"), "auto") == 0)
+    if (!r->layout.header || r->widest == 0 || r->widest == draft->width || has_empty_notes(r, r->widest))
+        return ORW_OK;
+    const bool told = strcmp(orw_config_text(draft->config, "data.header"), "auto") != 0;
+    if (r->layout.separator == ' ' || (!told && orw_header_looks_split(r->header, draft->width)))
         return refuse_long_header(r, r->widest);
     orw_warn("%s: line %d has %d names for %d columns, and the first %d are used", draft->path, r->layout.header,
              draft->width, r->widest, r->widest);
