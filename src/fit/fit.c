@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "initial_model.h"
+#include "orw/private/blend.h"
 #include "orw/private/cost.h"
 #include "size.h"
 
@@ -184,6 +185,10 @@ static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_m
     *recipe->field = (orw_field){network, values};
     if (recipe->check) ORW_TRY(status, recipe->check(recipe->context), done);
     if (!untrained) {
+        if (orw_network_blend_until(network) > 0)
+            orw_warn("%s.start: this model stays blended with its reference (finetune.blend_until), so it learns "
+                     "little before t = %g and cannot be exported",
+                     fit.section, orw_network_blend_until(network));
         status = run(&fit, recipe, values);
         goto done;
     }

@@ -47,4 +47,7 @@ is "$(echo exported*)" 'exported*' "and writes nothing"
 run tune --out again --set base.init=./moved.h5
 is "$status" 0 "it can be a base model $err"
 fails 'finetune.blend_until.*0\.5.*0\.25' "but not with another blend" tune --out other --set base.init=./moved.h5 --set finetune.blend_until=0.5
+"$orw" sample moved.h5 data.npy --count 32 --solver euler --steps 1 2> log
+run tune --out further --stage base --set base.init=none --set pretrain.start=./moved.h5 --set data.set=npy:data.npy --set pretrain.updates=1
+like "$status $err" '^0 .*pretrain.start.*blend_until' "pre-training from it warns that the blend stays"
 done_testing

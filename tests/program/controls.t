@@ -5,6 +5,7 @@ export ORW="$BUILD/bin/orw"
 cat > my.conf << END
 reward = brightness
 experiment.name = mine
+experiment.claims = reward_mean rises
 data.set = none
 base.init = digits-latent
 finetune.rounds = 2
@@ -48,6 +49,7 @@ mine --control --run b --out bright --quiet 2> log
 mine --control --run $control --out small --set reward=jpeg_size --quiet 2> log
 is "$(digest bright $control)" "$(digest small $control | grep . || echo none)" "the control ends with the same weights under any reward"
 "$ORW_ROOT/analysis/steps.pl" export report --out bright
+is "$(grep -c 'reward_mean rises' bright/claims.tsv)" 1 "claims about all settings leave it out"
 like "$(cat bright/report.html)" 'gain without a reward' "the report finds it"
 
 # The controls gain 0.3 of 1 at alpha = 0 and 0.1 of 0.5 at alpha = 1. The other two differ in more than the reward.

@@ -6,6 +6,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(uniq);
+use Repro::Controls qw(is_added_control);
 use Repro::Measure qw(is_named is_value missing_column takes_two values_of);
 use Repro::Runs qw(select_settings uses_paper_loss);
 use Repro::Statistics qw(interval);
@@ -136,7 +137,7 @@ sub own_checks {
         my ($column, $verb, $bound) = $claim =~ /\A\s*(\w+)\s+(rises|falls|above|below)\s*(\S*)\s*\z/ or next;
         my $row = { claim => 'own', words => $claim, quantity => $column, value => length $bound ? 'end' : 'gain', bound => number($bound) // 0,
             test => $verb =~ /rises|above/ ? 'above' : 'below' };
-        push @results, map { evaluate($row, $_) } @{ $experiment->{settings} };
+        push @results, map { evaluate($row, $_) } grep { !is_added_control($_) } @{ $experiment->{settings} };
     }
     $_->{outcome} = missing_column($_->{quantity}, @{ $_->{settings} }) ? 'no such column' : 'not tested' for grep { !$_->{n} } @results;
     return @results;

@@ -9,7 +9,7 @@ use List::Util qw(all first uniq);
 use Repro::Measure qw(values_of);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(is_control control_of with_controls gains_against_controls);
+our @EXPORT_OK = qw(is_control is_added_control control_of with_controls gains_against_controls);
 
 # The method whose runs at τ = 0 are the control of a method's runs, as in src/program/controls.c.
 sub control_method { my ($run) = @_; return $run->{method} =~ /\A(?:offline|trajectory)\z/ ? $run->{method} : 'orw' }
@@ -18,6 +18,9 @@ sub is_control {
     my ($run) = @_;
     return $run->{method} eq 'control' || $run->{method} eq control_method($run) && (number($run->{config}{'weight.tau'}) // 1) == 0;
 }
+
+# Whether --control has added a setting. Claims about all settings do not mean it.
+sub is_added_control { my ($setting) = @_; return $setting->{group} eq 'no-reward' && is_control($setting->{first}) }
 
 # Runs of one experiment agree in all keys that no group sets. The method `control` never has the control variate.
 sub differ_in_reward_only {

@@ -80,9 +80,10 @@ sub alpha {
     my $value = $row->{value} || 'end';
     my @paper = paper_by_alpha($results, $row);
     my %points;
+    my $rewarded = grep { !is_control($_->{first}) } @settings;
     for my $setting (sort { $a->{alpha} <=> $b->{alpha} } @settings) {
         my $found = interval(values_of($value, $row->{quantity}, $setting));
-        push @{ $points{ $row->{selector_of}{$setting} ? "$name.dat" : "$name.no-reward.dat" } }, [ $setting->{alpha}, $found->{mean}, $found->{half} // 0 ];
+        push @{ $points{ $rewarded && is_control($setting->{first}) ? "$name.no-reward.dat" : "$name.dat" } }, [ $setting->{alpha}, $found->{mean}, $found->{half} // 0 ];
     }
     my @files = sort keys %points;
     write_numbers("$data/$_", [qw(alpha mean half)], @{ $points{$_} }) for @files;
