@@ -110,7 +110,7 @@ like "$(cat "$drawn/reward_vs_update.svg")" "off its plot" "the paper's points a
 # What others keep beside the figures is theirs.
 mkdir -p "$out/figures/mine" "$out/figures/theory"
 touch "$out/figures/hand-drawn.svg" "$out/figures/mine/plot.gp" "$out/figures/theory/old.svg"
-figures "$out" quick > /dev/null
+PATH=$PWD/tools:$PATH figures "$out" quick > /dev/null
 is "$(ls "$out/figures/mine" "$out/figures/hand-drawn.svg" | wc -l) $(ls "$out/figures/theory" 2> /dev/null)" "4 " "a drawing of one's own stays, those of results that are gone do not"
 
 # One's own fine-tuning, by any method.
