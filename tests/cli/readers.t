@@ -32,6 +32,7 @@ else
 fi
 
 python=
+has_python h5py # puts the tests' own Python first
 for candidate in python3 /usr/bin/python3; do "$candidate" -c 'import h5py' 2> /dev/null && { python=$candidate; break; }; done
 if [ -n "$python" ]; then
     cat > read.py <<'END'

@@ -12,7 +12,7 @@ awk '/^```sh$/ { on = 1; file = sprintf("recipe%02d.sh", ++n); next } /^```$/ { 
 is "$(grep -c '^```sh$' "$ORW_ROOT/docs/results.md")" "$(printf '%s\n' recipe*.sh | wc -l | tr -d ' ')" "every recipe is taken"
 for recipe in recipe*.sh; do
     if grep -q h5dump "$recipe" && ! command -v h5dump > /dev/null; then skip "$recipe: h5dump is not installed"; continue; fi
-    if grep -q h5py "$recipe" && ! /usr/bin/python3 -c 'import h5py' 2> /dev/null; then skip "$recipe: h5py is not installed"; continue; fi
+    if grep -q h5py "$recipe" && ! has_python h5py; then skip "$recipe: h5py is not installed"; continue; fi
     images=$(sed -n 's/^set output "\(.*\)"/\1/p' "$recipe")
     said=$(env "$(grep ^run= recipe01.sh)" sh -e "$recipe" 2> err)
     is "$? $(grep -v '^$\|^data: \|degree sign' err)" "0 " "$recipe runs without a word of complaint"
