@@ -246,7 +246,7 @@ size_t orw_arena_peak(const orw_arena *arena); /* most bytes ever in use at once
 
 /* ---------------------------------------------------------------- random streams -------------------------------- */
 
-/* Philox4x32-10 (Salmon et al. 2011) through Random123. A stream is a pure function of
+/* Philox4x32-10 (Salmon et al. 2011). A stream is a pure function of
  * (seed, purpose, round, index): no state is shared, so any rank can draw any sample's numbers. A purpose keeps its
  * number, which decides what is drawn. */
 typedef enum orw_purpose {
