@@ -135,7 +135,6 @@ orw_status orw_child_start(const char *name, char *const *words, orw_child **chi
     for (int p = 0; p < PIPES; p++) close_end(&theirs[p]);
     if (!failed) {
         orw_watchdog_attach(&made->watchdog, made->pid);
-        orw_signals_take_along(made->pid, true);
         return ORW_OK;
     }
     made->pid = 0;
@@ -194,11 +193,9 @@ static bool is_gone(orw_child *child) {
     if (child->pid <= 0) return true;
     if (waitid(P_PID, (id_t)child->pid, &found, WEXITED | WNOHANG | WNOWAIT) != 0) {
         if (errno == EINTR) return false;
-        orw_signals_take_along(child->pid, false);
         child->pid = 0;
     } else if (found.si_pid == child->pid) {
         kill(-child->pid, SIGHUP);
-        orw_signals_take_along(child->pid, false);
         while (waitpid(child->pid, &child->status, 0) < 0 && errno == EINTR) {
         }
         child->pid = 0;

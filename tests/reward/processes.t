@@ -77,6 +77,11 @@ train '@r = ("nan") if $seen{"@r"}++' beside --set reward.piece=1 --set finetune
 is "$status $(warnings)" "0 2" "beside other runs, the base's evaluation and the run each check once; a missing score differs too"
 
 launch=
+rm -f pids
+train "$solver"'; my $rank = getppid; select undef, undef, undef, 0.3 while kill "TERM", $rank; sleep 100' ended
+eventually is_clean
+report $? "a second SIGTERM ends a hung reward and its solver"
+
 mkdir other
 printf '#!/bin/sh\nexec "%s" "$@"\n' "$(command -v perl)" > other/perl
 chmod +x other/perl
