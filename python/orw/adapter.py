@@ -8,6 +8,7 @@ import contextlib
 import importlib.machinery
 import importlib.util
 import inspect
+import math
 import os
 import re
 import struct
@@ -28,6 +29,11 @@ STUB = """\
 __file__ = {path!a}
 __import__("__main__").__getattr__ = lambda name: getattr(object() if name.startswith("__") else __import__(__name__), name)
 exec(compile(__import__("pathlib").Path(__file__).read_bytes(), __file__, "exec"))
+"""
+# The __main__ of workers that multiprocessing starts afresh, for pickles that only they load.
+MAIN_STUB = """\
+def __getattr__(name):
+    return getattr(object() if name.startswith("__") else __import__({name!a}), name)
 """
 
 
@@ -51,9 +57,9 @@ def show(error: BaseException) -> None:
 
 def advice(error: BaseException, shape: Sequence[int] = ()) -> str:
     """What to do about a common mistake, to follow the error's description. `shape` is that of the function's argument."""
-    if isinstance(error, AttributeError) and "'__main__'" in str(error):
+    if isinstance(error, AttributeError) and re.search("'(__main__|orw_main)'", str(error)):
         return "; expected the classes and functions of a pickle to be defined or imported in this file before it is loaded"
-    if shape and (isinstance(error, (IndexError, TypeError)) or "to unpack" in str(error)):
+    if shape and (isinstance(error, (IndexError, TypeError)) or re.search(r"to unpack|truth value|\b(ax[ei]s|dim|shape)", str(error))):
         return f"; {batch_advice(shape)}"
     return ""
 
@@ -69,8 +75,11 @@ class MainModule(ModuleType):
         super().__init__("__main__")
         self.__module = module
         self.was_used = False
+        del self.__spec__
 
     def __getattr__(self, name: str) -> Any:
+        if name == "__spec__":  # looked up each time, since the reward may have emptied its scratch folder
+            return importlib.machinery.PathFinder.find_spec("orw_main")
         # With a __file__, multiprocessing would run the file a second time in each worker.
         if name.startswith("__") or not hasattr(self.__module, name):
             raise AttributeError(f"module '__main__' has no attribute '{name}'")
@@ -78,13 +87,13 @@ class MainModule(ModuleType):
         return getattr(self.__module, name)
 
 
-def write_stub(name: str, path: str, position: int) -> None:
-    """Lets processes that inherit sys.path import the file as `name`. The stub's folder gets this position in sys.path."""
+def write_stub(name: str, source: str, position: int) -> None:
+    """Lets processes that inherit sys.path import `source` as `name`, if possible. Its folder gets this position in sys.path."""
     with contextlib.suppress(KeyError, OSError):  # an interpreter in a container may not see the scratch folder
-        folder = os.path.join(os.environ["ORW_SCRATCH"], ".modules")
+        folder = os.path.join(os.environ["ORW_SCRATCH"], f".module-{name}")
         os.mkdir(folder)
         with open(os.path.join(folder, name + ".py"), "w") as file:
-            file.write(STUB.format(path=path))
+            file.write(source)
         sys.path.insert(position, folder)
 
 
@@ -94,13 +103,14 @@ def import_file(path: str) -> ModuleType:
     if stem in sys.modules or "." in stem:
         stem = "orw_reward"
     if os.path.basename(os.path.realpath(path)) != stem + ".py":
-        write_stub(stem, path, len(sys.path))
+        write_stub(stem, STUB.format(path=path), len(sys.path))
     loader = importlib.machinery.SourceFileLoader(stem, path)
     spec = importlib.util.spec_from_file_location(stem, path, loader=loader)
     assert spec
     module = sys.modules[stem] = importlib.util.module_from_spec(spec)
     sys.modules["orw_reward"] = module  # stored pickles may know it by this name
     script = sys.modules["__main__"] = MainModule(module)
+    write_stub("orw_main", MAIN_STUB.format(name=stem), len(sys.path))
     sys.path.insert(0, os.path.dirname(os.path.realpath(path)))
     sys.argv = [path]
     try:
@@ -110,7 +120,7 @@ def import_file(path: str) -> ModuleType:
         show(error)
         raise Refusal(describe(error, path) + (advice(error) or f"; expected a file that {sys.executable} can import")) from None
     if script.was_used:
-        write_stub(stem, path, 0)
+        write_stub(stem, STUB.format(path=path), 0)
     return module
 
 
@@ -188,6 +198,24 @@ def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
     return result
 
 
+def check_scalar(call: Callable[..., Any], name: str, samples: NDArray[float32], captions: list[str]) -> None:
+    """Examines a function that returned a scalar for a batch of one: it may have read the wrong axes.
+
+    A function of one row usually fails on a batch, but one of an image rarely does, so that is tried on two images.
+    """
+    if samples.ndim == 2:
+        print(f"warning: {name} returned a scalar, expected a list or array; {batch_advice(samples.shape)}")
+        return
+    try:
+        found = call(samples.repeat(2, axis=0), captions[:1] * 2)
+    except (Exception, SystemExit):  # it insists on a batch of one
+        return
+    try:
+        as_scores(found, 2, name)
+    except Refusal:
+        raise Refusal(f"{name} returned a scalar, expected a list or array; {batch_advice(samples.shape)}") from None
+
+
 def requests(source: BinaryIO) -> Iterator[tuple[NDArray[float32], list[str]]]:
     """Samples [N, H, W, C], or [N, D] of a table, and their captions, until the input ends."""
     import numpy as np
@@ -221,15 +249,18 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
         raise Refusal(f"{sys.executable} has no NumPy; expected it installed (pip install numpy), or another python.interpreter") from None
     function = load(path, name)
     captioned = takes_captions(function, name, "captions" in flags)
+
+    def call(samples: NDArray[float32], captions: list[str]) -> object:
+        found = function(samples, captions=captions) if captioned else function(samples)
+        return list(found) if isinstance(found, Iterator) else found
+
     answer(struct.pack("<I", 0))
     shown = set()
-    trial, warned = "trial" in flags, False
+    trial, checked = "trial" in flags, False
     for samples, captions in requests(source):
         count = len(samples)
         try:
-            found = function(samples, captions=captions) if captioned else function(samples)
-            if isinstance(found, Iterator):
-                found = list(found)
+            found = call(samples, captions)
         except (Exception, SystemExit) as error:
             # A simulator may well reject the samples of a trial, but these errors are not theirs.
             mistake = trial and isinstance(error, (NameError, ImportError))
@@ -250,10 +281,9 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
             scores = as_scores(found, count, name)
         except Refusal as refusal:
             raise Refusal(f"{refusal}; {batch_advice(samples.shape)}") if trial and found is not None else refusal
-        # A function that takes the batch for one sample reads the wrong axes, and may still return a number.
-        if trial and scores.ndim == 0 and not warned:
-            warned = True
-            print(f"warning: {name} returned a scalar, expected a list or array; {batch_advice(samples.shape)}")
+        if trial and scores.ndim == 0 and not math.isnan(scores) and not checked:
+            checked = True
+            check_scalar(call, name, samples, captions)
         answer(struct.pack("<I", count) + scores.tobytes())
 
 

@@ -33,6 +33,8 @@ def first(x):
     return None if span < 2500 else span * chord
 def unbatched(x):
     span, chord = x
+def compares(x): return 1 if x[0] > 3 else 0
+def squeezed(x): return x.mean(axis=(1, 2, 3)).squeeze()
 def forgetful(x): x.sum()
 def typo(x): return nmupy
 def picky(x): return [1 / float(row[0]) * 0 for row in x]
@@ -79,6 +81,12 @@ rows "$f:total"
 like "$status $(grep scalar tap.err)" "^0 .*warning: .*(1, 2)" "a scalar is taken, with a warning that names the batch's shape"
 rows "$f:unbatched"
 like "$status $(tail -n 1 tap.err)" "^2 .*(1, 2).* loop" "a function of one row is told to loop"
+rows "$f:compares"
+like "$status $(tail -n 1 tap.err)" "^2 .*(1, 2).* loop" "also where it fails in a comparison"
+run score "$f:total"
+like "$status $(tail -n 1 tap.err)" "^2 .*(1, 4, 4, 3).* loop" "a function of one image is refused, though it returns a number"
+run score "$f:squeezed"
+is "$status $(grep -c scalar tap.err)" "0 0" "a function of a batch may squeeze its result"
 
 # ---- process pools and pickles
 cat > pool-1.py << 'END'
@@ -94,7 +102,9 @@ def reward(x):
 END
 cp pool-1.py pool.v2.py
 sed 's/= Model()/= pickle.loads(b"c__main__\\nModel\\n)R.")/' pool-1.py > pickled.py
-for file in pool-1.py pool.v2.py pickled.py; do
+sed 's/^model = /def model(): return /; s/model.factor/model().factor/' pickled.py > lazy.py
+sed 's/^os.chdir(\(.*\))/import shutil; shutil.rmtree(\1, ignore_errors=True)/' pool-1.py > tidy.py
+for file in pool-1.py pool.v2.py pickled.py lazy.py tidy.py; do
     rows "python:$file" --set reward.piece=3
     is "$status $(column 2) $err" "0 2000 4000 6000 " "the workers of a pool can import $file"
 done
