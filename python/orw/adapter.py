@@ -199,13 +199,7 @@ def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
 
 
 def check_scalar(call: Callable[..., Any], name: str, samples: NDArray[float32], captions: list[str]) -> None:
-    """Examines a function that returned a scalar for a batch of one: it may have read the wrong axes.
-
-    A function of one row usually fails on a batch, but one of an image rarely does, so that is tried on two images.
-    """
-    if samples.ndim == 2:
-        print(f"warning: {name} returned a scalar, expected a list or array; {batch_advice(samples.shape)}")
-        return
+    """Tries a function that returned a scalar for a batch of one on a batch of two: it may have read the wrong axes."""
     try:
         found = call(samples.repeat(2, axis=0), captions[:1] * 2)
     except (Exception, SystemExit):  # it insists on a batch of one
@@ -213,7 +207,7 @@ def check_scalar(call: Callable[..., Any], name: str, samples: NDArray[float32],
     try:
         as_scores(found, 2, name)
     except Refusal:
-        raise Refusal(f"{name} returned a scalar, expected a list or array; {batch_advice(samples.shape)}") from None
+        raise Refusal(f"{name} returned a scalar for 2 samples, expected one number each; {batch_advice(samples.shape)}") from None
 
 
 def requests(source: BinaryIO) -> Iterator[tuple[NDArray[float32], list[str]]]:

@@ -78,7 +78,7 @@ rows() { run "$BUILD/bin/orw" score --dataset table:wings.csv --count 3 --reward
 rows "$f:first" --set finetune.on_nan=worst
 is "$status $(column 2) $(grep -c Error tap.err)" "0 nan nan 1500 0" "the trial keeps to reward.piece, and its rows may fail"
 rows "$f:total"
-like "$status $(grep scalar tap.err)" "^0 .*warning: .*(1, 2)" "a scalar is taken, with a warning that names the batch's shape"
+like "$status $(grep scalar tap.err)" "^2 .*(1, 2).* loop" "a function that makes one number of any batch is refused"
 rows "$f:unbatched"
 like "$status $(tail -n 1 tap.err)" "^2 .*(1, 2).* loop" "a function of one row is told to loop"
 rows "$f:compares"
