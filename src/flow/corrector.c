@@ -2,22 +2,12 @@
  *
  * As in UniPC (Zhao et al. 2023), the velocity at a predicted point first corrects the step that led there, and then
  * predicts the next one. Both integrate the polynomial in t through the latest velocities. */
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "solver.h"
 
 enum { PREDICTOR = 3, CORRECTOR = 4 }; /* velocities that each uses */
-
-/* The flow of N(0, s^2) bends where (1 - t) / t = s. The mean colour of a photograph (s near 15) therefore needs short
- * steps at the start, and its fine detail (s near 0.02) at the end. A larger END_POWER overshoots that detail, which
- * training on the samples would amplify into grain. */
-static const double START_POWER = 1.5, END_POWER = 1.9;
-
-double orw_corrector_time(int k, int steps) {
-    return 1 - pow(1 - pow((double)k / steps, START_POWER), END_POWER);
-}
 
 /* Of the polynomial that is 1 at node j and 0 at the others. Simpson's rule is exact up to four nodes. */
 static double lagrange_integral(const double *node, int nodes, int j, double from, double to) {

@@ -5,8 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/solver.h"
-
 const orw_option orw_solver_options[] = {
     {"solver.kind", ORW_CHOICE, "", "midpoint", 0, 0, "euler|midpoint|heun|ab2|ab3|adaptive|abm",
      "ODE solver. Midpoint and heun evaluate the network twice per step; ab2 and ab3 (Adams-Bashforth) once, plus once "
@@ -119,41 +117,13 @@ static orw_status multistep(orw_flow *flow, int order, int k, int steps, float *
     return ORW_OK;
 }
 
-static double shift_of(const orw_solver *solver, const orw_network *network) {
-    return solver->shift > 0 ? solver->shift : orw_network_shift(network);
-}
-
-static double shifted_time(double shift, double noise_level) {
-    return 1 - shift * noise_level / (1 + (shift - 1) * noise_level);
-}
-
-/* Diffusers' FlowMatchEulerDiscreteScheduler: noise levels from 1 to the smallest that training has (shifted, too),
- * equally spaced, all of them shifted, and from the last one to 0. */
-double orw_solver_time(const orw_solver *solver, const orw_network *network, int k) {
-    const double shift = shift_of(solver, network), least = shift * 1e-3 / (1 + (shift - 1) * 1e-3);
-    if (solver->kind == ORW_ABM) return k ? shifted_time(shift, 1 - orw_corrector_time(k, solver->steps)) : 0;
-    if (shift == 1) return (double)k / solver->steps;
-    if (k == solver->steps) return 1;
-    const double u = solver->steps > 1 ? 1 + (least - 1) * k / (solver->steps - 1) : 1;
-    return shifted_time(shift, u);
-}
-
-double orw_solver_evaluations(const orw_solver *solver, const orw_network *network, double until) {
-    enum { ADAPTIVE = 100 }; /* usual at the default tolerance */
-    int steps = 0;
-    if (solver->kind == ORW_ADAPTIVE) return ADAPTIVE * until;
-    while (steps < solver->steps && orw_solver_time(solver, network, steps) < until) steps++;
-    if (solver->kind == ORW_MIDPOINT || solver->kind == ORW_HEUN) return 2.0 * steps;
-    return steps + (steps > 0 && (solver->kind == ORW_AB2 || solver->kind == ORW_AB3));
-}
-
 orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float *x, float *work) {
     const orw_network *network = flow->field->network;
-    const bool equal = shift_of(solver, network) == 1;
+    const bool equal = orw_solver_shift(solver, network) == 1;
     const double t = orw_solver_time(solver, network, k), next = orw_solver_time(solver, network, k + 1);
     const double half = equal ? (k + 0.5) / solver->steps : (t + next) / 2;
     const float h = (float)(equal ? 1.0 / solver->steps : next - t);
-    ORW_CALL(check_steps(solver, shift_of(solver, network)));
+    ORW_CALL(check_steps(solver, orw_solver_shift(solver, network)));
     /* The corrector also uses v at the end of the first step, so a late start asks a third into it, not half. */
     if (k == 0) ORW_CALL(orw_flow_begin(flow, solver->kind == ORW_ABM ? next * 2 / 3 : next));
     switch (solver->kind) {

@@ -33,10 +33,9 @@ const float *orw_flow_velocity(orw_flow *flow, double t, const float *x);
 orw_status orw_solve_step(orw_flow *flow, const orw_solver *solver, int k, float *x, float *work);
 /* The time before step k = 0 .. steps of a solver with steps of its own. */
 double orw_solver_time(const orw_solver *solver, const orw_network *network, int k);
-/* The same two for ORW_ABM, the time before any shift. x is the predicted point, `corrected` that of the step before.
- */
+double orw_solver_shift(const orw_solver *solver, const orw_network *network); /* its own, or else the network's */
+/* Step k of ORW_ABM. x is the predicted point, `corrected` the corrected one of the step before. */
 orw_status orw_corrector_step(orw_flow *flow, const orw_solver *solver, int k, float *x, float *corrected);
-double orw_corrector_time(int k, int steps);
 orw_status orw_solve_adaptive(orw_flow *flow, const orw_solver *solver, float *x);
 
 /* x at t = the time before step `step`; keep, gain and deviation of a step. Nothing where the rollout has no room. */

@@ -107,20 +107,6 @@ static orw_tensor *predict(const orw_pass *pass, const unet2d *u, orw_tensor *h,
     return u->schedule.learns_variance ? orw_slice_channels(tape, h, 0, pass->network->channels) : h;
 }
 
-/* Of x's shape, with value[i] throughout sample i. */
-static orw_tensor *spread(orw_tape *tape, const orw_tensor *x, const float *value) {
-    orw_tensor *y = x ? orw_tape_tensor(tape, x->rank, x->shape) : NULL;
-    if (!y) return NULL;
-    const size_t batch = (size_t)x->shape[0], D = orw_tensor_count(x) / batch;
-    for (size_t i = 0; i < batch; i++)
-        for (size_t k = 0; k < D; k++) y->data[i * D + k] = value[i];
-    return y;
-}
-
-orw_tensor *orw_scale_samples(orw_tape *tape, orw_tensor *x, const float *factor) {
-    return orw_multiply(tape, x, spread(tape, x, factor));
-}
-
 static orw_tensor *velocity(const orw_pass *pass, const orw_input *in) {
     const unet2d *u = pass->network->plan;
     orw_tape *tape = pass->tape;
@@ -135,7 +121,7 @@ static orw_tensor *velocity(const orw_pass *pass, const orw_input *in) {
         keep[i] = at[i].keep, gain[i] = at[i].gain, shift[i] = -1;
     }
     orw_tensor *x = orw_scale_samples(tape, in->x, input);
-    if (u->centres) x = orw_add(tape, x, spread(tape, x, shift));
+    if (u->centres) x = orw_add(tape, x, orw_broadcast_samples(tape, x, shift));
     orw_tensor *predicted = orw_scale_samples(tape, predict(pass, u, x, embed(pass, u, in, at)), gain);
     return orw_add(tape, orw_scale_samples(tape, in->x, keep), predicted);
 }

@@ -36,4 +36,7 @@ extern const char *const orw_unet2d_keys[];
 orw_status orw_unet2d_build(orw_network *network, const orw_dictionary *given);
 void orw_unet2d_destroy(void *plan);
 
+/* Of x's shape, with value[i] throughout sample i. */
+orw_tensor *orw_broadcast_samples(orw_tape *tape, const orw_tensor *x, const float *value);
+
 #endif
