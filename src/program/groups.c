@@ -57,8 +57,21 @@ orw_status orw_groups_alias(const void *unused, orw_config *config, const char *
     return orw_config_keep(config, line);
 }
 
+/* --set run.awm.method=awm defines a group, as it does where the file has none: the alphas of one by request go. */
+static void forget_redefined(orw_config *config) {
+    for (int m = 0; orw_method_name(m); m++) {
+        const char *section = ORW_FORMAT("run.%s", orw_method_name(m));
+        const orw_config_line *method = orw_config_line_find(config, section, "method");
+        const orw_config_line *alpha = orw_config_line_find(config, section, "alpha");
+        if (orw_config_line_find(config, section, "by_request") && method && !method->in_file && alpha &&
+            alpha->in_file)
+            orw_config_forget(config, section, "alpha");
+    }
+}
+
 void orw_groups_request_changed(orw_config *config) {
     const orw_config_line *line;
+    forget_redefined(config);
     for (int i = 0; (line = orw_config_line_at(config, i)); i++) {
         const orw_config_line *mark = orw_config_line_find(config, line->section, "by_request");
         if (!mark || !mark->in_file) continue;

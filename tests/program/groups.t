@@ -46,6 +46,8 @@ for change in sweep.raft=0 run.raft.alpha=0 run.raft.by_request=false; do
     is "$(requested --set $change)" "raft/alpha0-seed1 orw/alpha0-seed1" "--set $change asks for the group"
 done
 is "$(requested --set sweep.orw=3 --run orw/alpha3-seed1)" orw/alpha3-seed1 "an ordinary group may have the same run"
+is "$("$BUILD/bin/target_image" "$ORW_ROOT/experiments/target_image/quick.conf" --runs --run awm --set run.awm.method=awm --set run.seeds=1 | sed 's/.*=//')" \
+    awm/alpha0-seed1 "a group that --set defines takes no alpha from one by request"
 fails "by_request.*--run" "nothing but groups by request" "$program" request.conf --runs --set run.orw.by_request=true
 fails "by_request: found 'maybe'" "neither true nor false" "$program" request.conf --runs --set run.orw.by_request=maybe
 
