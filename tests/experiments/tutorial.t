@@ -46,6 +46,8 @@ like "$(cat line.log)" '^--run collapse/alpha0.3-seed2$' "a line for each run"
 left_out() { "$ORW_ROOT/analysis/legacy/runs.pl" orw results/mine/flat/runs 2>&1 > /dev/null | sed 's/.*: //' | uniq -c | tr -s ' '; }
 is "$(left_out)" "" "runs of several groups stand in one figure"
 commands sh.6
+like "$(cat line.log)" '^no-reward ' "the controls are listed"
+commands sh.7
 exists results/mine/flat/runs/orw-alpha0.3-seed1.replaced-1 "the shorter runs stay"
 like "$(left_out)" "^ 3 finetune.rounds$" "longer and shorter runs do not"
 orw run mine/my.conf --out results/mine --run collapse/alpha0-seed1 --set pretrain.updates=5 2> line.log
@@ -65,7 +67,7 @@ if "$python" -c 'import torch, torchcfm, safetensors' 2> /dev/null; then
     OMP_NUM_THREADS=1 "$python" python.2 > torch.log 2>&1
     report $? "the lines of Python: $(tail -n 1 torch.log)"
     sed -i "/^latent = /{n;d}" mine/my.conf
-    sh -e sh.7 > torch.log 2>&1
+    sh -e sh.8 > torch.log 2>&1
     report $? "and what follows: $(tail -n 1 torch.log)"
 else
     skip "$python has no PyTorch, TorchCFM and safetensors: scripts/dev/oracles.sh installs them"
