@@ -133,8 +133,8 @@ orw_status orw_summary_check(const orw_table_draft *draft) {
     const char *statistic = find_statistic(draft, &row);
     if (label && (certain || (statistic && label->row <= row && row - label->row < BLOCK)))
         return orw_error(ORW_ERR_INPUT,
-                         "%s: line %d: found '%s', expected no row of totals or statistics among the data", draft->path,
-                         label->line, label->text);
+                         "%s: line %d: found '%s', expected no row of totals or statistics among the data: delete it",
+                         draft->path, label->line, label->text);
     if (label)
         orw_warn("%s: line %d has '%s', and is read as data: remove rows of totals or statistics", draft->path,
                  label->line, label->text);
