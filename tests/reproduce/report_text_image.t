@@ -121,9 +121,9 @@ world wrong 3
 is "$(verdict wrong C13 'share judged right, gained' ORW) $(verdict wrong C13 'the whole' all)" "not reproduced not reproduced" "not where most stay wrong"
 right=0.65 second=''
 
-# The verdicts are on the largest alpha of ORW: what it is held against has to have it, in every profile.
+# The verdicts are on the largest alpha of ORW: what it is held against has to have it, among the runs that a profile makes by default.
 for profile in quick standard paper; do
-    largest=$(awk '/^\[/ { section = $1 } section ~ /^\[run[.](orw|raft|reft|lora|rewards)/ && $1 == "alpha" { print $NF + 0 }' \
+    largest=$(awk '/^\[/ { section = $1 } $1 == "by_request" { section = "" } section ~ /^\[run[.](orw|raft|reft|lora|rewards)/ && $1 == "alpha" { print $NF + 0 }' \
         "$ORW_ROOT/experiments/text_image/$profile.conf" | sort -u | wc -l)
     is "$largest" 1 "$profile: every method's largest alpha is the same"
 done
