@@ -105,7 +105,7 @@ for signal in TERM USR1; do
         kill -$signal $victim
         wait $victim
         status=$?
-        [ $status -eq 75 ] || odd="$odd $moment:$status"
+        [ $status -eq 75 ] || odd="$odd $moment:$status ($(tail -n 2 said))"
     done
     is "$odd" "" "SIG$signal at moments from its start on"
 done
