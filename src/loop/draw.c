@@ -92,7 +92,7 @@ orw_status orw_finetune_draw(orw_finetune_state *state) {
     orw_pace_begin(&state->pace, "round", state->round + 1);
     const orw_field *policy = state->behaviour.moved ? &state->behaviour.field : &state->reference;
     orw_sample_set_begin(&state->samples, policy, ORW_PURPOSE_DRAW, (int)state->round);
-    ORW_CALL(orw_finetune_take_up(state, &state->samples));
+    ORW_CALL(orw_finetune_resume_samples(state, &state->samples));
     const bool cached = !state->behaviour.moved && orw_cache_applies(&state->samples);
     bool found = false;
     if (cached) ORW_CALL(orw_cache_load(&state->samples, &found));

@@ -16,7 +16,7 @@ static orw_status make_updates(orw_finetune_state *state) {
     while (state->sums.updates < all) {
         ORW_CALL(orw_finetune_update(state));
         if (state->sums.updates == all) break;
-        orw_pace_tell(&state->pace, "update", began, first, (int)state->sums.updates, all);
+        orw_pace_report_progress(&state->pace, "update", began, first, (int)state->sums.updates, all);
         ORW_CALL(orw_pace_pause(&state->pace));
     }
     return ORW_OK;

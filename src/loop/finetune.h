@@ -161,7 +161,7 @@ typedef struct orw_finetune_state {
     orw_sample_set samples;   /* of the round */
     orw_batch *batch;         /* theirs */
     orw_sample_set *at_work;  /* these or an evaluation's, while a checkpoint would have to hold them; else NULL */
-    bool resumes;             /* nothing has been taken up yet */
+    bool resumes;             /* saved samples have yet to be loaded */
     orw_minibatch *minibatch; /* NULL: an update takes the whole batch */
     orw_batch *pairs;         /* of samples and prompts (relabel.c), or NULL */
     orw_tape *side;
@@ -210,11 +210,11 @@ orw_status orw_finetune_evaluate(orw_finetune_state *state);
 /* Scoring failed, perhaps because a reward's program ran out of memory: what is done so far is saved, but for the
  * scores. Returns `why`,
  * its text unchanged. Collective. */
-orw_status orw_finetune_put_down(orw_finetune_state *state, orw_status why);
+orw_status orw_finetune_save_on_failure(orw_finetune_state *state, orw_status why);
 /* A checkpoint of an orw_finetune_state, with the samples at work; with `stop` ORW_STOPPED. Collective. */
 orw_status orw_finetune_checkpoint(void *state, bool stop);
 orw_status orw_finetune_save(orw_finetune_state *state); /* one between rounds, when it is due. Collective. */
 /* `set`, just begun, is at work from now on. The first one gets what was saved of it. Collective. */
-orw_status orw_finetune_take_up(orw_finetune_state *state, orw_sample_set *set);
+orw_status orw_finetune_resume_samples(orw_finetune_state *state, orw_sample_set *set);
 
 #endif

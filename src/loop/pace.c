@@ -8,7 +8,7 @@
 
 enum {
     NUMBERS = 1 << 15, /* of a piece: 8 images of 32 x 32 x 3, enough for the kernels' full speed */
-    RARELY = 20        /* dealt pieces between two checkpoints, at least */
+    RARELY = 20        /* dynamically scheduled pieces between two checkpoints, at least */
 };
 
 orw_pace orw_pace_of(const orw_place *place) {
@@ -21,7 +21,7 @@ orw_pace orw_pace_of(const orw_place *place) {
 
 void orw_pace_begin(orw_pace *pace, const char *stage, int64_t round) {
     snprintf(pace->stage, sizeof pace->stage, "%s %lld", stage, (long long)round);
-    pace->told = orw_seconds();
+    pace->reported = orw_seconds();
 }
 
 int orw_pace_piece(const orw_pace *pace, size_t D) {
@@ -30,13 +30,13 @@ int orw_pace_piece(const orw_pace *pace, size_t D) {
     return pace->piece ? pace->piece : piece;
 }
 
-void orw_pace_tell(orw_pace *pace, const char *name, double began, int first, int done, int total) {
+void orw_pace_report_progress(orw_pace *pace, const char *name, double began, int first, int done, int total) {
     char what[320];
     if (!pace->name) return;
     snprintf(what, sizeof what, "%s: %s, %s", pace->name, pace->stage, name);
-    orw_progress progress = {.what = what, .first = first, .total = total, .started = began, .last = pace->told};
+    orw_progress progress = {.what = what, .first = first, .total = total, .started = began, .last = pace->reported};
     orw_progress_update(&progress, done, "");
-    pace->told = progress.last;
+    pace->reported = progress.last;
 }
 
 /* What the ranks tell each other, summed. */
@@ -66,7 +66,7 @@ typedef struct walk {
     int cuts; /* pieces of a shard */
     int worked;
     int before;            /* samples that were done at the start; -1: not known yet */
-    double began, longest; /* longest: of this rank's dealt pieces */
+    double began, longest; /* longest: of this rank's dynamically scheduled pieces */
 } walk;
 
 static int first_of(const walk *self, int piece) {
@@ -96,7 +96,7 @@ static int samples_left(const walk *self, int first, int last) {
 }
 
 /* Shards that are smaller than a piece are taken several to a step. */
-static orw_status run_own(walk *self) {
+static orw_status run_static(walk *self) {
     const orw_task *task = self->task;
     const int last = task->plan->last * self->cuts, total = task->plan->batch;
     int next = task->plan->first * self->cuts, left = samples_left(self, next, last);
@@ -109,12 +109,12 @@ static orw_status run_own(walk *self) {
         ORW_CALL(meet(self->pace, status, news));
         if (news[LEFT] == 0) return ORW_OK;
         if (self->before < 0) self->before = total - news[LEFT] - news[WORKED];
-        orw_pace_tell(self->pace, task->name, self->began, self->before, total - news[LEFT], total);
+        orw_pace_report_progress(self->pace, task->name, self->began, self->before, total - news[LEFT], total);
     }
 }
 
 /* ORW_STOPPED calls the ranks to a meeting. */
-static orw_status take_dealt(void *context, int piece) {
+static orw_status work_on_next(void *context, int piece) {
     walk *self = context;
     orw_pace *pace = self->pace;
     if (is_done(self, piece)) return ORW_OK;
@@ -122,19 +122,19 @@ static orw_status take_dealt(void *context, int piece) {
     ORW_CALL(work_on(self, piece));
     const double now = orw_seconds();
     self->longest = fmax(self->longest, now - began);
-    orw_pace_tell(pace, self->task->name, self->began, self->before, first_of(self, piece + 1),
-                  self->task->plan->batch);
+    orw_pace_report_progress(pace, self->task->name, self->began, self->before, first_of(self, piece + 1),
+                             self->task->plan->batch);
     const bool due = now - pace->saved >= fmax(pace->interval, RARELY * self->longest);
     return pace->save && (due || orw_signals_asked()) ? ORW_STOPPED : ORW_OK;
 }
 
-static orw_status run_dealt(walk *self) {
+static orw_status run_dynamic(walk *self) {
     const orw_task *task = self->task;
     const orw_comm *comm = self->pace->comm;
     const int pieces = task->plan->shards * self->cuts;
     self->before = task->plan->batch - samples_left(self, 0, pieces);
     for (;;) {
-        const orw_status status = orw_deal(comm, pieces, take_dealt, self);
+        const orw_status status = orw_deal(comm, pieces, work_on_next, self);
         if (status != ORW_STOPPED) return status;
         ORW_CALL(orw_merge(comm, (size_t)task->plan->batch, task->done));
         ORW_CALL(orw_pace_pause(self->pace));
@@ -144,5 +144,5 @@ static orw_status run_dealt(walk *self) {
 orw_status orw_pace_run(orw_pace *pace, const orw_task *task) {
     const int cuts = (task->plan->per_shard - 1) / task->piece + 1;
     walk self = {.pace = pace, .task = task, .cuts = cuts, .before = -1, .began = orw_seconds()};
-    return task->dealt ? run_dealt(&self) : run_own(&self);
+    return task->dynamic ? run_dynamic(&self) : run_static(&self);
 }

@@ -15,7 +15,7 @@ typedef struct orw_pace {
     void *context;
     double interval; /* checkpoint.seconds */
     double saved,
-        told; /* when, by orw_seconds: the last checkpoint; the last line of progress, or the start of the stage */
+        reported; /* when, by orw_seconds: the last checkpoint; the last line of progress, or the start of the stage */
     bool rewards_checked; /* some samples were scored twice (pieces.c) */
 } orw_pace;
 orw_pace orw_pace_of(const orw_place *place); /* without `save` */
@@ -27,8 +27,8 @@ int orw_pace_piece(const orw_pace *pace, size_t D); /* samples of a piece, where
 typedef struct orw_task {
     const char *name; /* "sampling" */
     const orw_plan *plan;
-    int piece;  /* samples; a shard's last piece may be shorter */
-    bool dealt; /* any rank that is free takes a piece, not its shard's owner */
+    int piece;    /* samples; a shard's last piece may be shorter */
+    bool dynamic; /* any rank that is free takes a piece, not its shard's owner */
     /* [plan->batch]: 1 where the sample's piece is done, and is not done again. Set by the rank that did it. */
     float *done;
     orw_status (*work)(void *context, int first, int count); /* by global indices. Not collective. */
@@ -39,6 +39,6 @@ orw_status orw_pace_run(orw_pace *pace, const orw_task *task);
 
 /* Between steps of other work. Collective. */
 orw_status orw_pace_pause(orw_pace *pace);
-void orw_pace_tell(orw_pace *pace, const char *name, double began, int first, int done, int total);
+void orw_pace_report_progress(orw_pace *pace, const char *name, double began, int first, int done, int total);
 
 #endif

@@ -12,7 +12,7 @@ typedef struct scoring {
     const orw_sample_set *set;
     int asked;       /* orw_reward_piece of these rewards */
     int piece;       /* most samples in a call */
-    bool dealt;      /* pieces go to whichever rank is free */
+    bool dynamic;    /* pieces go to whichever rank is free */
     size_t D;        /* of an image */
     const float *x;  /* the images that are here, */
     int start;       /* from this one on */
@@ -120,7 +120,7 @@ static orw_status check_part(const scoring *self, int part) {
     const int pieces = (self->set->setup->decoder ? batch->local : batch->plan.batch) / shard * cuts;
     const int count = (int)fmin(pieces_to_check(self), pieces);
     for (int k = 0; k < count && !orw_signals_asked(); k++) {
-        const int piece = pieces - 1 - k * (self->dealt ? 1 : pieces / count), within = piece % cuts * self->piece;
+        const int piece = pieces - 1 - k * (self->dynamic ? 1 : pieces / count), within = piece % cuts * self->piece;
         const int size = shard - within < self->piece ? shard - within : self->piece;
         const orw_scored samples = samples_of(self, self->start + piece / cuts * shard + within, size);
         ORW_CALL(call_reward(self, part, &samples));
@@ -152,7 +152,7 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     scoring self = {.set = set, .asked = piece_of(setup, first), .D = orw_image_size(setup)};
     const int wanted = set->prompts ? 1 : self.asked > 0 ? self.asked : orw_pace_piece(set->pace, self.D);
     self.piece = wanted < batch->plan.per_shard ? wanted : batch->plan.per_shard;
-    self.dealt = self.asked > 0 && orw_comm_size(comm) > 1 && !setup->decoder;
+    self.dynamic = self.asked > 0 && orw_comm_size(comm) > 1 && !setup->decoder;
     const size_t most = (size_t)(set->prompts ? set->prompts : self.piece);
     ORW_LOCAL(orw_free) float *one = self.one = malloc(most * sizeof *one);
     ORW_LOCAL(orw_free)
@@ -167,7 +167,7 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
                                                  .plan = &batch->plan,
                                                  .piece = wanted,
-                                                 .dealt = self.dealt,
+                                                 .dynamic = self.dynamic,
                                                  .done = orw_ledger_row(set, ORW_ROW_SCORED + first),
                                                  .work = score_piece,
                                                  .context = &self}));

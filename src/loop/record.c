@@ -85,11 +85,11 @@ static orw_status evaluate_policy(orw_finetune_state *state) {
     ORW_CALL(orw_place_path(state->setup->place, "samples/final.h5", path, sizeof path));
     orw_status status =
         orw_evaluation_open(state->setup, &state->pace, state->side, state->behaviour.average, clock, &evaluation);
-    if (status == ORW_OK) status = orw_finetune_take_up(state, &evaluation.samples);
+    if (status == ORW_OK) status = orw_finetune_resume_samples(state, &evaluation.samples);
     if (status == ORW_OK)
         status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);
     status = orw_comm_agree(state->comm, status);
-    if (status != ORW_OK) status = orw_finetune_put_down(state, status); /* the round itself is done */
+    if (status != ORW_OK) status = orw_finetune_save_on_failure(state, status); /* the round itself is done */
     state->at_work = NULL;
     orw_sample_set_close(&evaluation.samples);
     return status;

@@ -27,7 +27,7 @@ static void warn_of_constants(orw_finetune_state *state) {
 orw_status orw_finetune_score(orw_finetune_state *state) {
     const orw_status status =
         state->pairs ? orw_relabel_score(state) : orw_score_samples(&state->samples, state->setup->seed);
-    if (status != ORW_OK) return orw_finetune_put_down(state, status);
+    if (status != ORW_OK) return orw_finetune_save_on_failure(state, status);
     warn_of_constants(state);
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;

@@ -8,7 +8,7 @@ void orw_finetune_clock(orw_finetune_state *state, int phase) {
     state->phase_started = now;
 }
 
-orw_status orw_finetune_take_up(orw_finetune_state *state, orw_sample_set *set) {
+orw_status orw_finetune_resume_samples(orw_finetune_state *state, orw_sample_set *set) {
     const bool first = state->resumes;
     state->at_work = set;
     state->resumes = false;
@@ -37,7 +37,7 @@ orw_status orw_finetune_save(orw_finetune_state *state) {
 
 /* A reward that fails may have given wrong scores before. Samples that were left out are zeros by now, and cannot be
  * scored again. */
-orw_status orw_finetune_put_down(orw_finetune_state *state, orw_status why) {
+orw_status orw_finetune_save_on_failure(orw_finetune_state *state, orw_status why) {
     char reason[1024];
     if (why == ORW_STOPPED) return why;
     snprintf(reason, sizeof reason, "%s", orw_error_text());
