@@ -6,6 +6,7 @@
 #include "initial_model.h"
 #include "orw/private/blend.h"
 #include "orw/private/cost.h"
+#include "orw/private/schedule.h"
 #include "size.h"
 
 /* The values are written for record(). */
@@ -82,6 +83,7 @@ static orw_status open_state(fit_state *state, const orw_fit *fit, float *values
     *state = (fit_state){.fit = fit, .values = values, .updates = orw_config_int(config, key), .began = orw_seconds()};
     state->batch = orw_section_batch(config, fit->section);
     ORW_CALL(orw_plan_make(fit->place->comm, (int)state->batch, orw_config_int(config, "parallel.shards"), &plan));
+    orw_warn_of_idle_ranks(fit->place->comm, plan.shards, plan.shards, "pre-training");
     ORW_CALL(orw_engine_create(fit->place->comm, &plan, P, &state->engine));
     ORW_CALL(orw_optimiser_create(P, &state->optimiser));
     orw_optimiser_configure(state->optimiser, config, fit->section, state->updates);

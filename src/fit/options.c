@@ -5,8 +5,9 @@
 
 const orw_option orw_train_options[] = {
     {"parallel.shards", ORW_INT, "shards", "8", 1, 65536, NULL,
-     "equal parts of each batch, whatever the number of ranks; ranks beyond them neither draw nor differentiate, but "
-     "score (reward.piece). Optimal coupling and the dual encoder's negatives stay within a shard",
+     "equal parts of each batch, whatever the number of ranks; ranks beyond them draw and score pieces "
+     "(parallel.piece), but compute no gradients. Optimal coupling and the dual encoder's negatives stay within a "
+     "shard",
      NULL},
     {"checkpoint.updates", ORW_INT, "updates", "500", 1, 1e9, NULL,
      "checkpoint interval of pre-training and of classifiers", ORW_INCIDENTAL},

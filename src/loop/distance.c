@@ -22,7 +22,7 @@ static orw_status on_path(void *context, int first, int count) {
     const orw_batch *batch = self->set->batch;
     const orw_field *field = self->set->policy;
     orw_tape *tape = self->set->tape;
-    const int i = first - batch->start, *conditions = orw_batch_conditions(batch, i);
+    const int *conditions = orw_sample_conditions(self->set, first);
     const size_t D = batch->D, n = (size_t)count * D;
     ORW_LOCAL(orw_free) float *xt = malloc((3 * n + (size_t)count) * sizeof *xt);
     if (!xt) return orw_error(ORW_ERR_SYSTEM, "no memory to evaluate %d samples", count);
@@ -32,7 +32,7 @@ static orw_status on_path(void *context, int first, int count) {
         size_t at = (size_t)j * D;
         orw_path_noise(NULL, &stream, D, &t[j], xt + at);
         t[j] = fmaxf(self->from + (1 - self->from) * t[j], (float)orw_diffusion_earliest(field->network));
-        orw_path_between(D, t[j], xt + at, batch->x1 + (size_t)i * D + at, xt + at, u + at);
+        orw_path_between(D, t[j], xt + at, orw_sample_at(self->set, first + j), xt + at, u + at);
     }
     orw_tape_begin(tape, false);
     orw_tensor *v = orw_field_guided(field, self->guidance, tape, NULL, count, t, xt, conditions);
@@ -63,7 +63,7 @@ static orw_status on_trajectory(void *context, int first, int count) {
     if (!stream || !x0 || !each) return orw_error(ORW_ERR_SYSTEM, "no memory to follow %d samples", count);
     orw_draw_noise(self->seed, ORW_PURPOSE_EVALUATE, 0, first, count, batch->D, stream, x0);
     ORW_CALL(orw_trajectory_distance(set->policy, &self->reference, set->tape, self->solver, count, x0,
-                                     orw_batch_conditions(batch, first - batch->start), each));
+                                     orw_sample_conditions(set, first), each));
     for (int j = 0; j < count; j++) orw_ledger_row(set, ORW_ROW_TRAJECTORY + 1)[first + j] = (float)each[j];
     return ORW_OK;
 }

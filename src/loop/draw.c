@@ -1,4 +1,4 @@
-/* draw.c - x1 ~ q: a batch of samples from a policy, every rank its shards, piece by piece. */
+/* draw.c - x1 ~ q: a batch of samples from a policy, piece by piece. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -13,17 +13,6 @@ void orw_draw_noise(uint64_t seed, orw_purpose purpose, int round, int first, in
     }
 }
 
-/* A piece's rollout into that of its shard, from sample `within` on. */
-static orw_status keep_rollout(const orw_rollout *piece, orw_rollout *shard, int within) {
-    ORW_LOCAL(orw_free) float *row = malloc(orw_rollout_width(piece->D, piece->capacity) * sizeof *row);
-    if (!row) return orw_error(ORW_ERR_SYSTEM, "no memory for %d steps of a sample", piece->capacity);
-    for (int j = 0; j < piece->count; j++) {
-        orw_rollout_get(piece, j, row);
-        orw_rollout_put(shard, within + j, row);
-    }
-    return ORW_OK;
-}
-
 typedef struct drawing {
     orw_sample_set *set;
     const orw_sampler *sampler;
@@ -35,19 +24,18 @@ static orw_status draw_piece(void *context, int first, int count) {
     const drawing *self = context;
     const orw_sample_set *set = self->set;
     const orw_batch *batch = set->batch;
-    const int i = first - batch->start, round = set->purpose == ORW_PURPOSE_EVALUATE ? 0 : batch->round;
-    orw_rollout *kept = orw_batch_rollout(batch, i);
+    const int round = set->purpose == ORW_PURPOSE_EVALUATE ? 0 : batch->round;
     int64_t evaluations = 0;
     ORW_LOCAL(orw_rollout_clear) orw_rollout rollout = {.count = count, .D = batch->D};
     ORW_LOCAL(orw_free) orw_stream *stream = malloc((size_t)count * sizeof *stream);
     if (!stream) return orw_error(ORW_ERR_SYSTEM, "no memory to draw %d samples", count);
-    if (kept) ORW_CALL(orw_rollout_create(count, batch->D, kept->capacity, &rollout));
-    rollout.x = batch->x1 + (size_t)i * batch->D;
+    if (set->steps) ORW_CALL(orw_rollout_create(count, batch->D, set->steps, &rollout));
+    rollout.x = orw_sample_at(set, first);
     rollout.round = round;
     orw_draw_noise(self->seed, set->purpose, round, first, count, batch->D, stream, rollout.x);
-    ORW_CALL(self->sampler->draw(self->sampler, set->policy, set->tape, stream, orw_batch_conditions(batch, i),
+    ORW_CALL(self->sampler->draw(self->sampler, set->policy, set->tape, stream, orw_sample_conditions(set, first),
                                  &rollout, &evaluations));
-    if (kept) ORW_CALL(keep_rollout(&rollout, kept, i % batch->plan.per_shard));
+    if (set->steps) orw_rollouts_store(set, &rollout, first);
     if (self->clamp) orw_clamp_samples((size_t)count * batch->D, rollout.x);
     for (int j = 0; j < count; j++) {
         orw_ledger_row(set, ORW_ROW_EVALUATIONS)[first + j] = (float)(evaluations / count);
@@ -59,7 +47,8 @@ static orw_status draw_piece(void *context, int first, int count) {
 orw_status orw_draw_samples(orw_sample_set *set, const orw_sampler *sampler, uint64_t seed, bool clamp) {
     ORW_CALL(orw_fill_row(set, ORW_ROW_DRAWN, "sampling", draw_piece, &(drawing){set, sampler, seed, clamp}));
     ORW_CALL(orw_merge(set->pace->comm, (size_t)set->batch->plan.batch, orw_ledger_row(set, ORW_ROW_BROKEN)));
-    return orw_pool_gather(set->x1);
+    if (set->steps) ORW_CALL(orw_rollouts_collect(set));
+    return orw_gather_filled(set, set->x1);
 }
 
 int64_t orw_draw_evaluations(const orw_sample_set *set) {
@@ -86,7 +75,7 @@ static orw_status turn_conditions(orw_finetune_state *state) {
                                                                 (int)(state->round * size % conditions->count)));
 }
 
-/* x1 ~ q_old: every rank its shards. */
+/* x1 ~ q_old. */
 orw_status orw_finetune_draw(orw_finetune_state *state) {
     ORW_CALL(turn_conditions(state));
     orw_pace_begin(&state->pace, "round", state->round + 1);

@@ -23,7 +23,7 @@ static orw_status make_updates(orw_finetune_state *state) {
 }
 
 static orw_status one_round(orw_finetune_state *state) {
-    ORW_CALL(orw_finetune_draw(state));  /* x1 ~ q_old: every rank its shards */
+    ORW_CALL(orw_finetune_draw(state));  /* x1 ~ q_old */
     ORW_CALL(orw_finetune_score(state)); /* r(x1) */
     ORW_CALL(orw_finetune_weigh(state)); /* w = F(r) over the global batch */
     if (state->round == 0) orw_finetune_warn_of_weights(state);

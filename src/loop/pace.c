@@ -1,10 +1,12 @@
-/* pace.c - long work in pieces. Ranks that work on their own shards take equal steps and meet after each. Where pieces
- * are dealt, a meeting would make all wait for the slowest, so they meet only for a signal or a checkpoint. */
+/* pace.c - long work in pieces. Under a static schedule, ranks take equal steps and meet after each. Under a dynamic
+ * one a meeting would make all wait for the slowest, so they meet only for a signal or a checkpoint. */
 #include "pace.h"
 
 #include <math.h>
 
 #include "finetune.h"
+#include "orw/private/ranks.h"
+#include "orw/private/schedule.h"
 
 enum {
     NUMBERS = 1 << 15, /* of a piece: 8 images of 32 x 32 x 3, enough for the kernels' full speed */
@@ -25,9 +27,23 @@ void orw_pace_begin(orw_pace *pace, const char *stage, int64_t round) {
 }
 
 int orw_pace_piece(const orw_pace *pace, size_t D) {
+    if (pace->piece) return pace->piece;
     int piece = 1;
     while (2 * (size_t)piece * D <= NUMBERS) piece *= 2;
-    return pace->piece ? pace->piece : piece;
+    return piece;
+}
+
+int orw_useful_ranks(const orw_config *config, size_t D) {
+    const int shards = orw_config_int(config, "parallel.shards");
+    const orw_plan plan = {.shards = shards, .per_shard = (int)orw_number_of(config, "finetune.batch") / shards};
+    const orw_pace pace = {.piece = (int)orw_number_of(config, "parallel.piece")};
+    if (plan.per_shard < 1) return shards;
+    int size = D > 0 || pace.piece ? orw_pace_piece(&pace, D) : plan.per_shard;
+    if (orw_rewards_are_dealt(config)) {
+        const int scored = orw_reward_piece(&orw_reward_python, config);
+        if (scored < size) size = scored;
+    }
+    return orw_piece_count(&plan, size);
 }
 
 void orw_pace_report_progress(orw_pace *pace, const char *name, double began, int first, int done, int total) {
@@ -63,14 +79,13 @@ orw_status orw_pace_pause(orw_pace *pace) {
 typedef struct walk {
     orw_pace *pace;
     const orw_task *task;
-    int cuts; /* pieces of a shard */
     int worked;
     int before;            /* samples that were done at the start; -1: not known yet */
     double began, longest; /* longest: of this rank's dynamically scheduled pieces */
 } walk;
 
 static int first_of(const walk *self, int piece) {
-    return piece / self->cuts * self->task->plan->per_shard + piece % self->cuts * self->task->piece;
+    return orw_piece_start(self->task->plan, self->task->piece, piece);
 }
 
 static int count_of(const walk *self, int piece) {
@@ -95,11 +110,18 @@ static int samples_left(const walk *self, int first, int last) {
     return left;
 }
 
+static int first_piece(const walk *self, int rank) {
+    const orw_task *task = self->task;
+    int ranks = orw_comm_size(self->pace->comm);
+    if (task->schedule == ORW_SCHEDULE_OWNER && ranks > task->plan->shards) ranks = task->plan->shards;
+    return orw_first_piece(task->plan, task->piece, ranks, rank < ranks ? rank : ranks);
+}
+
 /* Shards that are smaller than a piece are taken several to a step. */
 static orw_status run_static(walk *self) {
     const orw_task *task = self->task;
-    const int last = task->plan->last * self->cuts, total = task->plan->batch;
-    int next = task->plan->first * self->cuts, left = samples_left(self, next, last);
+    const int rank = orw_comm_rank(self->pace->comm), last = first_piece(self, rank + 1), total = task->plan->batch;
+    int next = first_piece(self, rank), left = samples_left(self, next, last);
     for (;;) {
         orw_status status = ORW_OK;
         for (self->worked = 0; next < last && self->worked < task->piece && status == ORW_OK; next++)
@@ -131,7 +153,7 @@ static orw_status work_on_next(void *context, int piece) {
 static orw_status run_dynamic(walk *self) {
     const orw_task *task = self->task;
     const orw_comm *comm = self->pace->comm;
-    const int pieces = task->plan->shards * self->cuts;
+    const int pieces = orw_piece_count(task->plan, task->piece);
     self->before = task->plan->batch - samples_left(self, 0, pieces);
     for (;;) {
         const orw_status status = orw_deal(comm, pieces, work_on_next, self);
@@ -142,7 +164,6 @@ static orw_status run_dynamic(walk *self) {
 }
 
 orw_status orw_pace_run(orw_pace *pace, const orw_task *task) {
-    const int cuts = (task->plan->per_shard - 1) / task->piece + 1;
-    walk self = {.pace = pace, .task = task, .cuts = cuts, .before = -1, .began = orw_seconds()};
-    return task->dynamic ? run_dynamic(&self) : run_static(&self);
+    walk self = {.pace = pace, .task = task, .before = -1, .began = orw_seconds()};
+    return task->schedule == ORW_SCHEDULE_DYNAMIC ? run_dynamic(&self) : run_static(&self);
 }

@@ -22,13 +22,20 @@ orw_pace orw_pace_of(const orw_place *place); /* without `save` */
 void orw_pace_begin(orw_pace *pace, const char *stage, int64_t round);
 int orw_pace_piece(const orw_pace *pace, size_t D); /* samples of a piece, where each has D numbers */
 
+/* Which rank works on a piece. */
+typedef enum orw_schedule {
+    ORW_SCHEDULE_STATIC,  /* by orw_first_piece */
+    ORW_SCHEDULE_DYNAMIC, /* whichever is free */
+    ORW_SCHEDULE_OWNER    /* that of its shard, for data that no other rank has */
+} orw_schedule;
+
 /* Work on every sample of a batch. A piece lies within a shard and is the same on any number of ranks, so who works on
  * it changes no bit. */
 typedef struct orw_task {
     const char *name; /* "sampling" */
     const orw_plan *plan;
-    int piece;    /* samples; a shard's last piece may be shorter */
-    bool dynamic; /* any rank that is free takes a piece, not its shard's owner */
+    int piece; /* samples; a shard's last piece may be shorter */
+    orw_schedule schedule;
     /* [plan->batch]: 1 where the sample's piece is done, and is not done again. Set by the rank that did it. */
     float *done;
     orw_status (*work)(void *context, int first, int count); /* by global indices. Not collective. */

@@ -23,44 +23,24 @@ static orw_status identify(const orw_sample_set *set, orw_checkpoint *checkpoint
     return status;
 }
 
-static size_t rollout_width(const orw_sample_set *set) {
-    return set->steps ? orw_rollout_width(set->batch->D, set->steps) : 0;
-}
-
 /* Rank 0. */
-static orw_status list(const orw_sample_set *set, const orw_pool *rollouts, orw_checkpoint **checkpoint) {
+static orw_status list(const orw_sample_set *set, orw_checkpoint **checkpoint) {
     const size_t count = (size_t)set->batch->plan.batch;
     ORW_CALL(orw_checkpoint_create(checkpoint));
     ORW_CALL(identify(set, *checkpoint));
     ORW_CALL(orw_checkpoint_add_floats(*checkpoint, "ledger", set->ledger, set->ledger_size));
     ORW_CALL(orw_checkpoint_add_floats(*checkpoint, "samples", orw_pool_rows(set->x1), count * set->batch->D));
-    if (!rollouts) return ORW_OK;
-    return orw_checkpoint_add_floats(*checkpoint, "rollouts", orw_pool_rows(rollouts), count * rollout_width(set));
+    if (!set->rollouts) return ORW_OK;
+    return orw_checkpoint_add_floats(*checkpoint, "rollouts", orw_pool_rows(set->rollouts),
+                                     count * orw_rollout_width(set));
 }
 
-static orw_status open_rollouts(const orw_sample_set *set, orw_pool **rollouts) {
-    return set->steps ? orw_pool_create(set->pace->comm, &set->batch->plan, rollout_width(set), rollouts) : ORW_OK;
-}
-
-/* Those of this rank's samples that are drawn, into the pool or out of it. */
-static void move_rollouts(const orw_sample_set *set, const orw_pool *rollouts, bool into) {
-    const orw_batch *batch = set->batch;
-    for (int i = 0; rollouts && i < batch->local; i++) {
-        float *row = orw_pool_own(rollouts) + (size_t)i * rollout_width(set);
-        if (orw_ledger_row(set, ORW_ROW_DRAWN)[batch->start + i] == 0) continue;
-        if (into)
-            orw_rollout_get(orw_batch_rollout(batch, i), i % batch->plan.per_shard, row);
-        else
-            orw_rollout_put(orw_batch_rollout(batch, i), i % batch->plan.per_shard, row);
-    }
-}
-
-static orw_status write_file(const orw_sample_set *set, const orw_pool *rollouts) {
+static orw_status write_file(const orw_sample_set *set) {
     ORW_LOCAL(orw_checkpoint_destroy) orw_checkpoint *checkpoint = NULL;
     char folder[ORW_PATH], previous[ORW_PATH];
     ORW_CALL(orw_place_path(set->setup->place, FOLDER, folder, sizeof folder));
     ORW_CALL(orw_place_path(set->setup->place, FOLDER "/" ORW_CHECKPOINT_PREVIOUS, previous, sizeof previous));
-    ORW_CALL(list(set, rollouts, &checkpoint));
+    ORW_CALL(list(set, &checkpoint));
     ORW_CALL(orw_make_directories(folder));
     ORW_CALL(orw_checkpoint_save(checkpoint, folder));
     unlink(previous);
@@ -69,34 +49,28 @@ static orw_status write_file(const orw_sample_set *set, const orw_pool *rollouts
 
 orw_status orw_partial_save(orw_sample_set *set) {
     const orw_comm *comm = set->pace->comm;
-    ORW_LOCAL(orw_pool_destroy) orw_pool *rollouts = NULL;
     ORW_CALL(orw_merge(comm, set->ledger_size, set->ledger));
-    ORW_CALL(orw_pool_gather(set->x1));
-    ORW_CALL(open_rollouts(set, &rollouts));
-    move_rollouts(set, rollouts, true);
-    if (rollouts) ORW_CALL(orw_pool_gather(rollouts));
-    return orw_comm_agree(comm, orw_comm_rank(comm) == 0 ? write_file(set, rollouts) : ORW_OK);
+    ORW_CALL(orw_gather_filled(set, set->x1));
+    if (set->rollouts) ORW_CALL(orw_gather_filled(set, set->rollouts));
+    return orw_comm_agree(comm, orw_comm_rank(comm) == 0 ? write_file(set) : ORW_OK);
 }
 
-static bool read_file(const orw_sample_set *set, const orw_pool *rollouts) {
+static bool read_file(const orw_sample_set *set) {
     ORW_LOCAL(orw_checkpoint_destroy) orw_checkpoint *checkpoint = NULL;
     char folder[ORW_PATH];
     bool found = false;
     return orw_place_path(set->setup->place, FOLDER, folder, sizeof folder) == ORW_OK &&
-           list(set, rollouts, &checkpoint) == ORW_OK && orw_checkpoint_load(checkpoint, folder, &found) == ORW_OK &&
-           found;
+           list(set, &checkpoint) == ORW_OK && orw_checkpoint_load(checkpoint, folder, &found) == ORW_OK && found;
 }
 
 orw_status orw_partial_load(orw_sample_set *set) {
     const orw_place *place = set->setup->place;
     const bool reads = orw_comm_rank(place->comm) == 0;
-    ORW_LOCAL(orw_pool_destroy) orw_pool *rollouts = NULL;
     char path[ORW_PATH];
     bool found = reads && orw_place_path(place, FOLDER, path, sizeof path) == ORW_OK && access(path, F_OK) == 0;
     ORW_CALL(orw_comm_broadcast(place->comm, &found, sizeof found));
     if (!found) return ORW_OK;
-    ORW_CALL(open_rollouts(set, &rollouts));
-    found = reads && read_file(set, rollouts);
+    found = reads && read_file(set);
     ORW_CALL(orw_comm_broadcast(place->comm, &found, sizeof found));
     if (!found) {
         orw_sample_set_begin(set, set->policy, set->purpose, set->batch->round); /* it may have been read in part */
@@ -104,8 +78,7 @@ orw_status orw_partial_load(orw_sample_set *set) {
     }
     ORW_CALL(orw_comm_broadcast(place->comm, set->ledger, set->ledger_size * sizeof *set->ledger));
     ORW_CALL(orw_pool_broadcast(set->x1));
-    if (rollouts) ORW_CALL(orw_pool_broadcast(rollouts));
-    move_rollouts(set, rollouts, false);
+    if (set->rollouts) ORW_CALL(orw_pool_broadcast(set->rollouts));
     set->blanked = orw_samples_done(set, ORW_ROW_SCORED) == set->batch->plan.batch;
     orw_log("%s: %s goes on with %d of %d samples drawn, %d scored", place->directory, set->pace->stage,
             orw_samples_done(set, ORW_ROW_DRAWN), set->batch->plan.batch, orw_samples_done(set, ORW_ROW_SCORED));

@@ -1,5 +1,5 @@
-/* pieces.c - who scores which samples. A reward gets pieces of a shard on the rank that drew them, or, of reward.piece
- * samples, on whichever rank is free. */
+/* pieces.c - who scores which samples. A reward gets pieces by the static schedule, or pieces of reward.piece samples
+ * on whichever rank is free. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -10,15 +10,14 @@
 /* The scoring of a batch by those of its rewards that take pieces of one size. */
 typedef struct scoring {
     const orw_sample_set *set;
-    int asked;       /* orw_reward_piece of these rewards */
-    int piece;       /* most samples in a call */
-    bool dynamic;    /* pieces go to whichever rank is free */
-    size_t D;        /* of an image */
-    const float *x;  /* the images that are here, */
-    int start;       /* from this one on */
-    float *one;      /* of one call: scores, */
-    int *conditions; /* conditions, */
-    float *copies;   /* and under several prompts its sample so many times */
+    int asked; /* orw_reward_piece of these rewards */
+    int piece; /* most samples in a call */
+    orw_schedule schedule;
+    size_t D;       /* of an image */
+    const float *x; /* the images that are here, */
+    int start;      /* from this one on */
+    float *one;     /* of one call: scores, */
+    float *copies;  /* and under several prompts its sample so many times */
 } scoring;
 
 static int piece_of(const orw_finetune_setup *setup, int part) {
@@ -36,15 +35,11 @@ static size_t score_count(const orw_sample_set *set) {
 static orw_scored samples_of(const scoring *self, int first, int count) {
     const orw_conditions *each = &self->set->setup->conditions;
     const int prompts = self->set->prompts;
-    const size_t D = self->D, width = (size_t)each->width;
+    const size_t D = self->D;
     const float *x = self->x + (size_t)(first - self->start) * D;
     for (int g = 0; g < prompts; g++) memcpy(self->copies + (size_t)g * D, x, D * sizeof *x);
     if (prompts) return (orw_scored){prompts, (int64_t)first * prompts, self->copies, each->values};
-    for (int i = 0; i < count && each->count; i++)
-        memcpy(self->conditions + (size_t)i * width,
-               each->values + (size_t)((self->set->batch->turn + first + i) % each->count) * width,
-               width * sizeof(int));
-    return (orw_scored){count, first, x, each->count ? self->conditions : NULL};
+    return (orw_scored){count, first, x, orw_sample_conditions(self->set, first)};
 }
 
 /* Into self->one. */
@@ -119,8 +114,9 @@ static orw_status check_part(const scoring *self, int part) {
     const int shard = batch->plan.per_shard, cuts = (shard - 1) / self->piece + 1;
     const int pieces = (self->set->setup->decoder ? batch->local : batch->plan.batch) / shard * cuts;
     const int count = (int)fmin(pieces_to_check(self), pieces);
+    const int stride = self->schedule == ORW_SCHEDULE_DYNAMIC ? 1 : pieces / count;
     for (int k = 0; k < count && !orw_signals_asked(); k++) {
-        const int piece = pieces - 1 - k * (self->dynamic ? 1 : pieces / count), within = piece % cuts * self->piece;
+        const int piece = pieces - 1 - k * stride, within = piece % cuts * self->piece;
         const int size = shard - within < self->piece ? shard - within : self->piece;
         const orw_scored samples = samples_of(self, self->start + piece / cuts * shard + within, size);
         ORW_CALL(call_reward(self, part, &samples));
@@ -152,22 +148,22 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     scoring self = {.set = set, .asked = piece_of(setup, first), .D = orw_image_size(setup)};
     const int wanted = set->prompts ? 1 : self.asked > 0 ? self.asked : orw_pace_piece(set->pace, self.D);
     self.piece = wanted < batch->plan.per_shard ? wanted : batch->plan.per_shard;
-    self.dynamic = self.asked > 0 && orw_comm_size(comm) > 1 && !setup->decoder;
+    if (setup->decoder)
+        self.schedule = ORW_SCHEDULE_OWNER;
+    else if (self.asked > 0 && orw_comm_size(comm) > 1)
+        self.schedule = ORW_SCHEDULE_DYNAMIC;
     const size_t most = (size_t)(set->prompts ? set->prompts : self.piece);
     ORW_LOCAL(orw_free) float *one = self.one = malloc(most * sizeof *one);
-    ORW_LOCAL(orw_free)
-    int *conditions = self.conditions = malloc((most * (size_t)setup->conditions.width + 1) * sizeof *conditions);
     ORW_LOCAL(orw_free) float *copies = self.copies = malloc(((size_t)set->prompts * self.D + 1) * sizeof *copies);
     /* cppcheck-suppress memleak ; ORW_LOCAL frees it */
-    ORW_CALL(orw_comm_agree(comm, one && conditions && copies
-                                      ? ORW_OK
-                                      : orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", batch->plan.batch)));
+    ORW_CALL(orw_comm_agree(
+        comm, one && copies ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", batch->plan.batch)));
     self.x = setup->decoder ? set->images : orw_pool_rows(set->decoded ? set->decoded : set->x1);
     self.start = setup->decoder ? batch->start : 0;
     ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
                                                  .plan = &batch->plan,
                                                  .piece = wanted,
-                                                 .dynamic = self.dynamic,
+                                                 .schedule = self.schedule,
                                                  .done = orw_ledger_row(set, ORW_ROW_SCORED + first),
                                                  .work = score_piece,
                                                  .context = &self}));

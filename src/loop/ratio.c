@@ -34,15 +34,16 @@ static double difference(const float *u, const float *v, const float *w, size_t 
 }
 
 /* One point of the path per sample of the piece, t in part k of (0, until), added to ratio[count]. */
-static orw_status add_points(const estimate *self, const orw_batch *batch, int i, orw_stream *stream, int k,
+static orw_status add_points(const estimate *self, const orw_batch *batch, int first, orw_stream *stream, int k,
                              double *ratio) {
-    const int count = self->count, *conditions = orw_batch_conditions(batch, i);
+    const int count = self->count, *conditions = orw_sample_conditions(self->set, first);
     const size_t D = batch->D, n = (size_t)count * D;
     for (int j = 0; j < count; j++) {
         const size_t at = (size_t)j * D;
         self->t[j] = (float)(self->until * (k + orw_stream_uniform(&stream[j])) / self->points);
         orw_stream_normals(&stream[j], self->xt + at, D);
-        orw_path_between(D, self->t[j], self->xt + at, batch->x1 + (size_t)i * D + at, self->xt + at, self->u + at);
+        orw_path_between(D, self->t[j], self->xt + at, orw_sample_at(self->set, first + j), self->xt + at,
+                         self->u + at);
     }
     orw_tape_begin(self->tape, false);
     const orw_tensor *v =
@@ -72,7 +73,7 @@ static orw_status estimate_piece(void *context, int first, int count) {
     self.count = count, self.xt = work, self.u = work + n, self.v = work + 2 * n, self.t = work + 3 * n;
     for (int j = 0; j < count; j++)
         stream[j] = orw_stream_open(self.seed, ORW_PURPOSE_RATIO, (uint32_t)batch->round, (uint32_t)(first + j));
-    for (int k = 0; k < self.points; k++) ORW_CALL(add_points(&self, batch, first - batch->start, stream, k, ratio));
+    for (int k = 0; k < self.points; k++) ORW_CALL(add_points(&self, batch, first, stream, k, ratio));
     for (int j = 0; j < count; j++) orw_ledger_row(self.set, ORW_ROW_RATIO + 1)[first + j] = (float)ratio[j];
     return ORW_OK;
 }

@@ -4,6 +4,17 @@
 
 #include "finetune.h"
 
+static orw_status repeat_conditions(orw_sample_set *set) {
+    const orw_conditions *each = &set->setup->conditions;
+    const size_t width = (size_t)each->width, cycle = (size_t)each->count * width;
+    const size_t length = cycle + (size_t)set->batch->plan.per_shard * width;
+    if (each->count == 0) return ORW_OK;
+    set->conditions = malloc((length + 1) * sizeof *set->conditions);
+    if (!set->conditions) return orw_error(ORW_ERR_SYSTEM, "no memory for %d conditions", each->count);
+    for (size_t k = 0; k < length; k++) set->conditions[k] = each->values[k % cycle];
+    return ORW_OK;
+}
+
 static orw_status open_batch(orw_sample_set *set, int count, int parts) {
     const orw_finetune_setup *setup = set->setup;
     const orw_conditions *conditions = &setup->conditions;
@@ -18,6 +29,7 @@ static orw_status open_batch(orw_sample_set *set, int count, int parts) {
     free(set->batch->x1);
     set->batch->x1 = NULL;
     ORW_CALL(orw_batch_set_conditions(set->batch, conditions, 0));
+    ORW_CALL(repeat_conditions(set));
     ORW_CALL(orw_batch_set_parts(set->batch, parts));
     set->ledger_size =
         (size_t)count * (ORW_ROW_SCORED + (size_t)parts * (1 + (size_t)(set->prompts ? set->prompts : 1)));
@@ -46,6 +58,8 @@ void orw_sample_set_close(orw_sample_set *set) {
     orw_batch_destroy(&set->batch);
     orw_pool_destroy(&set->decoded);
     orw_pool_destroy(&set->x1);
+    orw_pool_destroy(&set->rollouts);
+    free(set->conditions);
     free(set->ledger);
     *set = (orw_sample_set){0};
 }
@@ -56,6 +70,20 @@ void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purp
     set->policy = policy;
     set->purpose = purpose;
     set->batch->round = round;
+}
+
+float *orw_sample_at(const orw_sample_set *set, int first) {
+    return orw_pool_rows(set->x1) + (size_t)first * set->batch->D;
+}
+
+const int *orw_sample_conditions(const orw_sample_set *set, int first) {
+    const orw_conditions *each = &set->setup->conditions;
+    if (!set->conditions) return NULL;
+    return set->conditions + (size_t)((set->batch->turn + first) % each->count) * (size_t)each->width;
+}
+
+orw_status orw_gather_filled(const orw_sample_set *set, const orw_pool *pool) {
+    return orw_pool_gather_pieces(pool, orw_pace_piece(set->pace, set->batch->D));
 }
 
 float *orw_ledger_row(const orw_sample_set *set, int row) {

@@ -26,6 +26,8 @@ typedef struct orw_sample_set {
     int prompts;      /* every sample is scored under so many; 0: under its own */
     int steps;        /* of the rollouts that the batch keeps; 0: none */
     orw_pool *x1;
+    orw_pool *rollouts; /* as rows (rollouts.c), where there are `steps` */
+    int *conditions;    /* the setup's, repeated so that a shard can begin at any of them; NULL: none */
     /* Where samples are latents or rows of a table: this rank's images of them. They lie in `decoded`, except beside a
      * decoder of its own file, whose images may not fit into one node. */
     float *images;
@@ -46,6 +48,11 @@ orw_status orw_sample_set_open(const orw_finetune_setup *setup, orw_pace *pace, 
 void orw_sample_set_close(orw_sample_set *set);
 /* Nothing is done yet. `policy` is borrowed. */
 void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purpose purpose, int round);
+/* Sample `first` of the global batch and those after it in its shard, on any rank; their conditions, or NULL. */
+float *orw_sample_at(const orw_sample_set *set, int first);
+const int *orw_sample_conditions(const orw_sample_set *set, int first);
+/* Every rank gets the rows of a pool that the `work` of orw_fill_row has written. Collective. */
+orw_status orw_gather_filled(const orw_sample_set *set, const orw_pool *pool);
 float *orw_ledger_row(const orw_sample_set *set, int row);
 int orw_samples_done(const orw_sample_set *set, int row); /* by such a row of `done`, as far as this rank knows */
 /* A pass of the network over all samples, whose `done` is this row. Afterwards every rank has the results, which `work`
@@ -65,10 +72,12 @@ int64_t orw_draw_evaluations(const orw_sample_set *set); /* of the policy, summe
 
 /* ---- rollouts.c ---- */
 
-/* All that a rollout knows of its sample j, as a row of so many floats, and back. */
-size_t orw_rollout_width(size_t D, int capacity);
-void orw_rollout_get(const orw_rollout *rollout, int j, float *row);
-void orw_rollout_put(orw_rollout *rollout, int j, const float *row);
+orw_status orw_rollouts_open(orw_sample_set *set,
+                             int steps);             /* set->steps, set->rollouts and the batch's. Collective. */
+size_t orw_rollout_width(const orw_sample_set *set); /* floats in a row of set->rollouts */
+void orw_rollouts_store(const orw_sample_set *set, const orw_rollout *piece, int first); /* from sample `first` on */
+/* When all pieces are stored: the batch's rollouts, on the ranks that own their shards. Collective. */
+orw_status orw_rollouts_collect(const orw_sample_set *set);
 
 /* ---- partial.c: what is done of a set, in the place's folder partial/. Collective. ---- */
 

@@ -6,6 +6,8 @@
 
 #include "baseline.h"
 #include "minibatch.h"
+#include "orw/private/ranks.h"
+#include "orw/private/schedule.h"
 #include "tables.h"
 
 static const orw_column metrics_columns[] = {METRICS(ORW_COLUMN)};
@@ -131,8 +133,6 @@ static orw_status open_rest(orw_finetune_state *state) {
     ORW_CALL(allocate(state));
     orw_optimiser_configure(state->optimiser, setup->place->config, "finetune",
                             (int64_t)state->rounds * state->updates_per_round);
-    if (setup->method->point != ORW_POINT_PATH) state->samples.steps = state->sampler.solver.steps;
-    if (state->samples.steps) ORW_CALL(orw_batch_keep_rollouts(state->batch, state->samples.steps));
     if (setup->method->ratio_points) ORW_CALL(orw_batch_keep_log_ratio(state->batch));
     ORW_CALL(orw_minibatch_create(state, &state->minibatch));
     ORW_CALL(orw_relabel_open(state));
@@ -167,6 +167,10 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
         setup, &state->pace, state->side, orw_config_int(config, "finetune.batch"), setup->rewards->trained,
         orw_asks_for(config, "finetune.relabel") ? setup->conditions.count : 0, &state->samples));
     state->batch = state->samples.batch;
+    if (setup->method->point != ORW_POINT_PATH)
+        ORW_CALL(orw_rollouts_open(&state->samples, state->sampler.solver.steps));
+    orw_warn_of_idle_ranks(state->comm, state->batch->plan.shards, orw_useful_ranks(config, state->batch->D),
+                           "the rounds of fine-tuning");
     ORW_CALL(orw_comm_agree(state->comm, open_rest(state)));
     return resume(state);
 }

@@ -7,6 +7,7 @@
 #include <sys/mman.h>
 
 #include "comm.h"
+#include "orw/private/schedule.h"
 
 struct orw_pool {
     const orw_comm *comm;
@@ -48,13 +49,13 @@ float *orw_pool_rows(const orw_pool *pool) {
     return pool->rows;
 }
 
-static size_t first_number(const orw_pool *pool, int rank) {
-    const orw_plan *plan = &pool->plan;
-    return (size_t)orw_plan_first(plan->shards, pool->comm->size, rank) * (size_t)plan->per_shard * pool->width;
+static size_t first_number(const orw_pool *pool, int size, int rank) {
+    const int piece = orw_first_piece(&pool->plan, size, pool->comm->size, rank);
+    return (size_t)orw_piece_start(&pool->plan, size, piece) * pool->width;
 }
 
 float *orw_pool_own(const orw_pool *pool) {
-    return pool->rows + first_number(pool, pool->comm->rank);
+    return pool->rows + first_number(pool, pool->plan.per_shard, pool->comm->rank);
 }
 
 /* Which copy of the rows a rank writes to. */
@@ -79,13 +80,17 @@ static orw_status send(const orw_pool *pool, int copy, size_t first, size_t last
 }
 
 orw_status orw_pool_gather(const orw_pool *pool) {
+    return orw_pool_gather_pieces(pool, pool->plan.per_shard);
+}
+
+orw_status orw_pool_gather_pieces(const orw_pool *pool, int size) {
     const int ranks = pool->comm->size;
     if (ranks == 1) return ORW_OK;
     ORW_CALL(meet_on_node(pool));
     for (int from = 0, to = 1; from < ranks; from = to++) { /* neighbours on one node send together */
         while (to < ranks && copy_of(pool, to) == copy_of(pool, from)) to++;
         if (to - from == ranks) return ORW_OK;
-        ORW_CALL(send(pool, copy_of(pool, from), first_number(pool, from), first_number(pool, to)));
+        ORW_CALL(send(pool, copy_of(pool, from), first_number(pool, size, from), first_number(pool, size, to)));
     }
     return meet_on_node(pool);
 }

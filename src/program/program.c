@@ -151,14 +151,6 @@ static orw_status check_early(const orw_program *program) {
     return orw_metrics_check(config);
 }
 
-static void warn_of_idle_ranks(const orw_program *program) {
-    const orw_config *config = program->config;
-    int shards = orw_config_int(config, "parallel.shards"), ranks = orw_comm_size(program->comm);
-    if (shards < ranks && !orw_rewards_are_dealt(config))
-        orw_warn("parallel.shards = %d leaves %d of %d ranks idle; raise it, or set reward.piece to let them score",
-                 shards, ranks - shards, ranks);
-}
-
 /* Nodes of several types in one job: results would have the bits of none. Collective. */
 static orw_status compare_cpus(const orw_program *program) {
     static const char *const keys[] = {"isa", "cpu", "blas core"};
@@ -214,7 +206,6 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_program_take_output(program) : ORW_OK));
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
-    warn_of_idle_ranks(program);
     orw_common = program->config;
     if (found->cost) return orw_cost_print(program, body, orw_selection_work);
     if (found->list) return orw_selection_list(program, body);

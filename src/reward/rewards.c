@@ -20,7 +20,7 @@ const orw_option orw_rewards_options[] = {
      ORW_STAGE_EVALUATE},
     {"reward.piece", ORW_INT, "samples", "0", 0, 1e6, NULL,
      "most samples in one call of a reward; these pieces go to whichever rank is free. 0: python: gets single samples, "
-     "other rewards score each shard on its own rank",
+     "other rewards get parallel.piece samples on a fixed rank",
      ORW_STAGE_LATER ORW_STAGE_EVALUATE},
     {.key = NULL}};
 

@@ -6,8 +6,9 @@
 #include "../../src/parallel/comm.h"
 #include "../tap.h"
 #include "orw/private/pool.h"
+#include "orw/private/schedule.h"
 
-enum { BATCH = 12, WIDTH = 5 };
+enum { BATCH = 12, WIDTH = 5, PIECE = 4 };
 
 static bool on_all(const orw_comm *comm, bool mine) {
     return orw_comm_agree(comm, mine ? ORW_OK : ORW_ERR_INTERNAL) == ORW_OK;
@@ -35,6 +36,11 @@ static void test_pool(const orw_comm *comm, int shards, int sharers, const char 
     ok(on_all(comm, orw_pool_gather(pool) == ORW_OK && counts_from(pool, 1)), "%s: all get the owners' rows", where);
     for (int k = 0; k < BATCH * WIDTH && comm->rank == 0; k++) orw_pool_rows(pool)[k] = (float)(100 + k);
     ok(on_all(comm, orw_pool_broadcast(pool) == ORW_OK && counts_from(pool, 100)), "%s: and those of rank 0", where);
+    const int from = orw_piece_start(&plan, PIECE, orw_first_piece(&plan, PIECE, comm->size, comm->rank)),
+              to = orw_piece_start(&plan, PIECE, orw_first_piece(&plan, PIECE, comm->size, comm->rank + 1));
+    for (int k = from * WIDTH; k < to * WIDTH; k++) orw_pool_rows(pool)[k] = (float)(200 + k);
+    ok(on_all(comm, orw_pool_gather_pieces(pool, PIECE) == ORW_OK && counts_from(pool, 200) && from < to),
+       "%s: and pieces, of which every rank wrote some", where);
     orw_pool_destroy(&pool);
 }
 

@@ -14,6 +14,8 @@ float *orw_pool_own(const orw_pool *pool); /* the first row of this rank's shard
 /* Afterwards every rank can read all rows: as their owners wrote them; as rank 0 wrote them. Collective. */
 orw_status orw_pool_gather(const orw_pool *pool);
 orw_status orw_pool_broadcast(const orw_pool *pool);
+/* orw_pool_gather of rows that were written in pieces of `size`, by the static schedule (schedule.h). Collective. */
+orw_status orw_pool_gather_pieces(const orw_pool *pool, int size);
 
 /* Of this process's memory, the weights that the ranks of a node would have in common. */
 extern size_t orw_shareable_bytes;
