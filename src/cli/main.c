@@ -4,46 +4,60 @@
 
 #include "cli.h"
 
+typedef enum group { COMMON, EXPERIMENTS, SAMPLES, MODELS, INSTALLATION, GROUPS } group;
+static const char *const headings[GROUPS] = {
+    [COMMON] = "Start here",
+    [EXPERIMENTS] = "Run experiments",
+    [SAMPLES] = "Inspect samples",
+    [MODELS] = "Get and convert models",
+    [INSTALLATION] = "Check files and the installation",
+};
+
 typedef struct command {
+    group group;
     const char *name;
     int (*run)(int argc, char **argv);
     const char *help;
 } command;
 
 static const command commands[] = {
-    {"run", orw_cli_experiment, "run the experiment that a configuration file describes"},
-    {"reproduce", orw_cli_script, "run the experiments of a profile, draw the figures, write the report"},
-    {"submit", orw_cli_script, "the same as a chain of SLURM jobs"},
-    {"figures", orw_cli_script, "draw the figures of a folder of results"},
-    {"report", orw_cli_script, "write report.html, with the figures, for a folder of results"},
-    {"fetch", orw_cli_script, "download CIFAR-10 or a pretrained model"},
-    {"home", orw_cli_script, "print the folder of the manual, the profiles and the examples"},
-    {"info", orw_cli_info, "what a file is and holds; without a file: the build, the machine, the data"},
-    {"export", orw_cli_export, "tables of run files as text: one table, bands over runs, last rows, provenance"},
-    {"export-weights", orw_cli_export_weights, "a model file as safetensors, under PyTorch's names"},
-    {"grid", orw_cli_grid, "contact sheet (PNG) of a samples file or a data set"},
-    {"import", orw_cli_import, "a PyTorch checkpoint (safetensors) as a model file"},
-    {"import-prompts", orw_cli_import_prompts, "prompts, in words or encoded, as a table for Stable Diffusion 3"},
-    {"condition", orw_cli_condition, "give a model without classes an input for prompts, to be learnt from a reward"},
-    {"round", orw_cli_round, "a model file of half the size, its numbers rounded to bfloat16"},
-    {"sample", orw_cli_sample, "draw samples from a saved flow model"},
-    {"reconstruct", orw_cli_reconstruct, "images after their way through an autoencoder"},
-    {"score", orw_cli_score, "score a data set's images, one line each"},
-    {"distance", orw_cli_distance, "are samples still images? How far they are from real ones of such rewards"},
-    {"alike", orw_cli_alike, "samples against real images of the classes that they show"},
-    {"judge", orw_cli_judge, "how varied images are and what they show, by DINOv2"},
-    {"probe", orw_cli_probe, "train a linear probe on that judge's features"},
-    {"reward", orw_cli_reward,
-     "what a training loop will meet in a reward: range, repeatability, time, weights by tau"},
-    {"watch", orw_cli_watch, "runs while they are computed: progress and curves in a terminal"},
-    {"bench", orw_cli_bench, "time the kernels, the models, the reduction and the online loop"},
-    {"parity", orw_cli_parity, "compare the networks with reference data from another implementation"},
+    {COMMON, "run", orw_cli_experiment, "run the experiment that a configuration file describes"},
+    {COMMON, "reward", orw_cli_reward, "try a reward: its range, repeatability, speed and weights by tau"},
+    {COMMON, "report", orw_cli_script, "write report.html, with the figures, for a folder of results"},
+    {COMMON, "sample", orw_cli_sample, "draw samples from a saved model"},
+    {COMMON, "export", orw_cli_export, "write a run's logs as text, or its samples as images or rows"},
+    {EXPERIMENTS, "reproduce", orw_cli_script, "run the experiments of a profile, draw the figures, write the report"},
+    {EXPERIMENTS, "submit", orw_cli_script, "submit a profile or a configuration as SLURM jobs"},
+    {EXPERIMENTS, "watch", orw_cli_watch, "show the progress and curves of runs in a terminal"},
+    {EXPERIMENTS, "figures", orw_cli_script, "draw the figures of a folder of results"},
+    {SAMPLES, "grid", orw_cli_grid, "make a contact sheet (PNG) of a samples file or a data set"},
+    {SAMPLES, "score", orw_cli_score, "print the reward of each sample of a data set"},
+    {SAMPLES, "judge", orw_cli_judge, "classify images and measure their variety with DINOv2"},
+    {SAMPLES, "probe", orw_cli_probe, "train a linear probe on a judge's features"},
+    {SAMPLES, "distance", orw_cli_distance, "compare samples with real images of similar reward"},
+    {SAMPLES, "alike", orw_cli_alike, "compare samples with real images of the same classes"},
+    {SAMPLES, "reconstruct", orw_cli_reconstruct, "encode and decode images with an autoencoder"},
+    {MODELS, "fetch", orw_cli_script, "download CIFAR-10 or a pretrained model"},
+    {MODELS, "import", orw_cli_import, "convert a PyTorch checkpoint (safetensors) to a model file"},
+    {MODELS, "import-prompts", orw_cli_import_prompts, "make a table of encoded prompts for Stable Diffusion 3"},
+    {MODELS, "export-weights", orw_cli_export_weights, "convert a model file to safetensors, under PyTorch's names"},
+    {MODELS, "condition", orw_cli_condition, "give an unconditional model an input for prompts"},
+    {MODELS, "round", orw_cli_round, "halve the size of a model file by rounding to bfloat16"},
+    {INSTALLATION, "info", orw_cli_info, "describe a file, or else the build, the machine and the data"},
+    {INSTALLATION, "home", orw_cli_script, "print the folder of the manual, the profiles and the examples"},
+    {INSTALLATION, "bench", orw_cli_bench, "time the kernels, the models, the reduction and the online loop"},
+    {INSTALLATION, "parity", orw_cli_parity, "compare the networks with reference data from another implementation"},
 };
 enum { COMMANDS = sizeof commands / sizeof *commands };
 
+/* Manual pages and completion (scripts/make) take every indented line for a command. */
 static void print_help(void) {
-    printf("usage: orw COMMAND [ARGUMENT...]\n\n");
-    for (int i = 0; i < COMMANDS; i++) printf("  %-14s %s\n", commands[i].name, commands[i].help);
+    printf("usage: orw COMMAND [ARGUMENT...]\n");
+    for (group g = COMMON; g < GROUPS; g++) {
+        printf("\n%s:\n", headings[g]);
+        for (int i = 0; i < COMMANDS; i++)
+            if (commands[i].group == g) printf("  %-14s %s\n", commands[i].name, commands[i].help);
+    }
     printf("\n`orw COMMAND --help` tells more, `orw --version` which build this is. Options: --NAME VALUE or\n"
            "--NAME=VALUE. Exit status: 0, 1 where a check failed, 2 for an error.\n");
 }
