@@ -61,6 +61,7 @@ is "$(completed _orw_finetune finetune x.conf --set weight.t)" weight.tau= "of k
 is "$(completed _orw_finetune finetune x.conf --ext)" --extend "and of a driver's options"
 
 # ---- a program outside of the tree
+is "$(cd "$orw/include/orw" && grep -L compatibility ./*.h)" ./reward_plugin.h "the library's headers say what is kept for compatibility"
 cp "$share/examples/toy.c" .
 [ "$(wc -l < toy.c)" -le 80 ]
 report $? "a program of at most 80 lines"
