@@ -6,7 +6,7 @@ figures_inputs() (
     cd "$root" || exit
     {
         find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \
-            -o -name experiment.tsv -o -name page.md \) -print
+            -o -name 'experiment*.tsv' -o -name page.md \) -print
         find analysis -type f
         [ -z "$own" ] || find -L "${own%/*}/" -maxdepth 1 -type f \( -name figures.sh -o -name '*.gp' -o -name README.md \)
         find results/published -name claims.tsv 2> /dev/null || true

@@ -1,6 +1,7 @@
 /* own.c - an experiment that a configuration defines: its name, and what figures and report need to know of it. */
 #include <math.h>
 #include <stdlib.h>
+#include <unistd.h>
 
 #include "frame.h"
 #include "orw/textfile.h"
@@ -101,18 +102,50 @@ orw_status orw_own_settle(orw_program *program) {
     return check_claims(claims);
 }
 
+static bool is_array_task(const orw_program *program) {
+    return program->shared && !program->stage;
+}
+
 /* Tasks of a job array leave what is there; nobody touches a file that has the text already. */
 static orw_status write_text(const orw_program *program, const char *name, const char *text) {
     ORW_LOCAL(orw_free) char *old = NULL;
     const char *path = ORW_FORMAT("%s/%s", program->output, name);
-    const bool stays = orw_text_read(path, 4 << 20, &old) == ORW_OK &&
-                       ((program->shared && !program->stage) || strcmp(old, text) == 0);
+    const bool stays =
+        orw_text_read(path, 4 << 20, &old) == ORW_OK && (is_array_task(program) || strcmp(old, text) == 0);
     return stays ? ORW_OK : orw_replace_file(path, text, strlen(text));
+}
+
+/* NAME.KIND.tsv or NAME.KIND.csv beside NAME.conf; an empty path if there is neither. */
+static orw_status find_table(const char *config_path, const char *kind, char path[ORW_FORMATTED]) {
+    const char *dot = strrchr(basename(config_path), '.');
+    const int stem = dot ? (int)(dot - config_path) : (int)strlen(config_path);
+    const char *tsv = ORW_FORMAT("%.*s.%s.tsv", stem, config_path, kind);
+    const char *csv = ORW_FORMAT("%.*s.%s.csv", stem, config_path, kind);
+    const bool has_tsv = orw_file_exists(tsv), has_csv = orw_file_exists(csv);
+    if (has_tsv && has_csv) return orw_error(ORW_ERR_INPUT, "%s: found beside %s, expected one of the two", csv, tsv);
+    orw_format(path, "%s", has_tsv ? tsv : has_csv ? csv : "");
+    return ORW_OK;
+}
+
+/* The results get a copy of the user's table, so that a report needs only their folder. */
+static orw_status copy_table(const orw_program *program, const char *config_path, const char *kind) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    char path[ORW_FORMATTED];
+    const char *copy = ORW_FORMAT("experiment.%s.tsv", kind);
+    ORW_CALL(find_table(config_path, kind, path));
+    if (!*path) {
+        if (!is_array_task(program)) unlink(ORW_FORMAT("%s/%s", program->output, copy));
+        return ORW_OK;
+    }
+    ORW_CALL(orw_text_read(path, 1 << 20, &text));
+    return write_text(program, copy, text);
 }
 
 orw_status orw_own_write(const orw_program *program, const char *config_path) {
     ORW_LOCAL(orw_free) char *page = NULL;
     if (!is_ours(program->config)) return ORW_OK;
+    ORW_CALL(copy_table(program, config_path, "checks"));
+    ORW_CALL(copy_table(program, config_path, "figures"));
     const char *claims = orw_config_text(program->config, "experiment.claims");
     if (strcmp(orw_own_name(program), program->name) == 0) {
         if (*claims) orw_warn("experiment.claims does nothing: the experiment has no experiment.name of its own");

@@ -8,7 +8,7 @@ page=$ORW_ROOT/docs/start.md
 blocks() {
     awk -v language="$1" '$0 == "```" language { n++; on = 1; next } $0 == "```" { on = 0 } on { print > (language "." n) }' "$page"
 }
-for language in sh python ini markdown; do blocks $language; done
+for language in sh python ini markdown csv; do blocks $language; done
 mkdir mine mocks
 "$ORW_ROOT/tests/smoke" few > /dev/null # digits stand in for the garments
 for program in sbatch squeue sinfo scancel; do printf '#!/bin/sh\n' > mocks/$program; done
@@ -16,6 +16,8 @@ chmod +x mocks/*
 PATH=$BUILD/bin:$PWD/mocks:$PATH
 cp python.1 mine/flat.py
 cp markdown.1 mine/README.md
+cp csv.1 mine/my.figures.csv
+cp csv.2 mine/my.checks.csv
 sed 's/^updates = .*/updates = 4/; s/^\(batch\|count\) = .*/\1 = 8/; s/^\(rounds\|solver.steps\) = .*/\1 = 2/; s/^alpha = .*/alpha = 0.3/; s/^seed = 1/seed = 1, 2, 3/
     s/^latent = .*/&\nupdates = 4/; s/^claims = .*/&, update rises, count below 8, nothing falls/' ini.1 > mine/my.conf
 commands() { # commands BLOCK...
@@ -32,7 +34,8 @@ is "$(find drawn -name '*.png' | wc -l | tr -d ' ')" 16 "sixteen pictures were d
 if command -v gnuplot > /dev/null; then
     exists results/mine/figures/flat/reward_vs_distance.svg "the frontier"
     exists results/mine/figures/flat/blank_vs_update.svg "a curve of what is claimed"
-    for words in '<h2>Flat things' 'without making them blank' '>update rises<' '>holds<' '>count below 8<' '>fails<' 'no number in a column nothing'; do
+    for words in '<h2>Flat things' 'without making them blank' '>update rises<' '>holds<' '>count below 8<' '>fails<' 'column nothing' \
+        '<h3>Reward against variety' '<h3>The top gets darker <span'; do
         grep -q "$words" results/mine/report.html
         report $? "the report has: $words"
     done

@@ -10,7 +10,7 @@ use Repro::Controls qw(is_added_control);
 use Repro::Measure qw(is_named is_value missing_column takes_two values_of);
 use Repro::Runs qw(select_settings uses_paper_loss);
 use Repro::Statistics qw(interval);
-use Repro::Table qw(number read_table refuse);
+use Repro::Table qw(number read_with_defaults refuse);
 our @EXPORT_OK = qw(read_checks evaluate evaluate_row own_checks);
 
 use constant LEAST_SEEDS => 3;
@@ -23,7 +23,7 @@ sub check_row {
     $expect->('case', $row->{case} ne '', 'a name');
     $expect->('role', scalar($row->{role} =~ /\A(?:claim|judge|drift|note)\z/), 'claim, judge, drift or note');
     return if $row->{role} eq 'note';
-    $expect->('quantity', is_named($row->{quantity}) || $known->{columns}{ $row->{quantity} }, 'a column of the evaluations, or a line of analysis/quantities.tsv');
+    $expect->('quantity', is_named($row->{quantity}) || !$known->{columns} || $known->{columns}{ $row->{quantity} }, 'a column of the evaluations, or a line of analysis/quantities.tsv');
     $expect->('value', is_value($row->{value}), 'base, end, gain, relative, difference, ratio, kept or lead');
     for my $column ('runs', takes_two($row->{value}) ? 'against' : ()) {
         my @selectors = split ' ', $row->{$column};
@@ -31,7 +31,7 @@ sub check_row {
         for (@selectors) {
             my ($group, $alpha) = split /:/, $_, 2;
             $expect->($column, defined number($alpha // 0), 'GROUP:ALPHA, with a number');
-            refuse($row, "$column: found the group '$group', expected one that a profile of the experiment or a run has") unless $known->{groups}{$group};
+            refuse($row, "$column: found the group '$group', expected one that a profile of the experiment or a run has") if $known->{groups} && !$known->{groups}{$group};
         }
     }
     $expect->('against', $row->{against} eq '', "nothing with the value $row->{value}") unless takes_two($row->{value});
@@ -40,11 +40,11 @@ sub check_row {
     return;
 }
 
-# read_checks(PATH, { claims, columns, groups }): its rows. The three are sets of the names that a row may use. Each row gets { claims, own }:
-# a cell like "C2 C12" lists claims of the paper, and any other text names one claim of the user's own.
+# read_checks(PATH, { claims, columns, groups }): its rows. The three are sets of the names that a row may use; the last two are optional.
+# Each row gets { claims, own }: a cell like "C2 C12" lists claims of the paper, and any other text names one claim of the user's own.
 sub read_checks {
     my ($path, $known) = @_;
-    my @rows = read_table($path, qw(claim case role quantity value runs against test bound paper shown));
+    my @rows = read_with_defaults($path, [qw(claim quantity value runs test bound)], case => 'main', role => 'claim', map { $_ => '' } qw(against paper shown));
     for my $row (@rows) {
         $row->{own} = $row->{claim} !~ /\A(?:C[0-9]+[\s,;]*)*\z/i;
         $row->{claims} = [ $row->{own} ? $row->{claim} : split ' ', $row->{claim} ];

@@ -12,11 +12,11 @@ use List::Util qw(max min uniq);
 use POSIX ();
 use Repro::Controls qw(with_controls);
 use Repro::Export qw(call);
-use Repro::Measure qw(missing_column);
+use Repro::Measure qw(is_value missing_column takes_two);
 use Repro::Panels qw(panel_of is_kind);
 use Repro::Rows qw(has_rows);
 use Repro::Runs qw(select_settings);
-use Repro::Table qw(content_of names_in read_table refuse write_file);
+use Repro::Table qw(content_of names_in number read_table read_with_defaults refuse write_file);
 use Repro::Words qw(for_rows labels_of);
 our @EXPORT_OK = qw(declared_figures draw_experiment failures_of);
 
@@ -39,7 +39,38 @@ sub failures_of {
     return map { content_of("$experiment->{data}/$_") } grep { /\.error\z/ } names_in($experiment->{data});
 }
 
-# The rows of the table for an experiment, and a curve for each column that an experiment of one's own claims something of.
+# A user's table travels with the results, which may be someone else's: it names neither scripts nor paths.
+sub check_users_row {
+    my ($row) = @_;
+    my $expect = sub { my ($column, $what, $good) = @_; refuse($row, "$column: found '$row->{$column}', expected $what") unless $good };
+    my @quantities = split ' ', $row->{quantity};
+    my $count = { pairs => 2, samples => 0, table => @quantities || 1 }->{ $row->{kind} } // 1;
+    $expect->('name', 'up to 64 letters, digits, _ and -', scalar $row->{name} =~ /\A\w[\w-]{0,63}\z/a);
+    $expect->('kind', 'curves, alpha, pairs, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
+    $expect->('quantity', "$count of the columns of the evaluations", @quantities == $count);
+    $expect->('value', 'base, end, gain or relative', is_value($row->{value}) && !takes_two($row->{value})) if $row->{value} ne '';
+    $expect->('place', 'own or folded', scalar $row->{place} =~ /\A(?:own|folded)\z/);
+    for my $column (qw(runs samples)) {
+        $expect->($column, 'GROUP, GROUP:ALPHA or *', !grep { !defined number($_) } $row->{$column} =~ /:(\S*)/g);
+    }
+    return;
+}
+
+sub users_figures {
+    my ($experiment) = @_;
+    my $path = $experiment->{tables}{figures} // return;
+    my @rows = read_with_defaults($path, [qw(name kind quantity)], map { $_ => '' } qw(experiment place title value runs samples paper caption));
+    for my $row (@rows) {
+        @$row{qw(is_users experiment)} = (1, $experiment->{name});
+        $row->{place} ||= 'own';
+        $row->{runs} ||= '*';
+        $row->{title} ||= $row->{name};
+        check_users_row($row);
+    }
+    return @rows;
+}
+
+# The suite's rows for an experiment, a curve for each column in experiment.claims, and the user's rows, which replace those of their name.
 sub declared_figures {
     my ($results, $experiment) = @_;
     my @rows = read_table("$results->{home}/figures.tsv", qw(name experiment place title kind quantity value runs samples paper caption));
@@ -50,7 +81,9 @@ sub declared_figures {
         push @rows, { name => "${column}_vs_update", place => 'own', title => $column, kind => 'curves', quantity => $column, runs => '*',
             map { $_ => '' } qw(value samples paper caption) };
     }
-    return @rows;
+    my @users = users_figures($experiment);
+    my %replaced = map { $_->{name} => 1 } @users;
+    return ((grep { !$replaced{ $_->{name} } } @rows), @users);
 }
 
 sub write_script {
@@ -169,22 +202,27 @@ sub headings_of {
     return uniq(grep { defined } @firsts) > 1 ? labels_of(@firsts) : ('') x @firsts;
 }
 
-# A profile may lack a quantity. One that quantities.tsv does not know either is misspelt.
-sub check_quantities {
-    my ($at, $results, $experiment, @rows) = @_;
+# A profile may lack runs or a quantity of the suite's figures, but a quantity that quantities.tsv does not know is misspelt.
+# Of a user's figure, whatever is missing is named.
+sub what_is_missing {
+    my ($results, $experiment, @rows) = @_;
     my @quantities = map { split ' ', $_->{quantity} } grep { ($_->{experiment} // '*') ne '*' && $_->{kind} !~ /\.gp\z/ } @rows;
-    my ($missing) = map { missing_column($_, @{ $experiment->{settings} }) } grep { !$results->{quantities}{$_} } @quantities;
-    return $missing ? not_drawn($at, $rows[0]{name}, $missing) : unlink "$at->{data}/$rows[0]{name}.error";
+    my ($missing) = map { missing_column($_, @{ $experiment->{settings} }) } grep { $rows[0]{is_users} || !$results->{quantities}{$_} } @quantities;
+    my ($unmatched) = grep { $_ ne 'base' && !select_settings($experiment, $_) } map { split ' ', "$_->{runs} $_->{samples}" } grep { $_->{is_users} } @rows;
+    return $missing // (defined $unmatched ? "no complete run fits $unmatched" : undef);
 }
 
 sub draw_figure {
     my ($at, $results, $experiment, @rows) = @_;
     my ($name, $title) = @{ $rows[0] }{qw(name title)};
     $title = for_rows($title) if grep { has_rows($_->{first}) } @{ $experiment->{settings} };
-    check_quantities($at, $results, $experiment, @rows);
     my @panels = map { panel_of($results, $experiment, $rows[$_], @rows > 1 ? "$name-" . ($_ + 1) : $name) } 0 .. $#rows;
     my @sheets = sheets_of($at, $experiment, @rows);
-    return unless @panels || @sheets && $rows[0]{kind} eq 'samples';
+    my $has_content = @panels || @sheets && $rows[0]{kind} eq 'samples';
+    my $missing = what_is_missing($results, $experiment, @rows);
+    $missing //= "found too few settings or samples for the kind $rows[0]{kind}" if $rows[0]{is_users} && !$has_content;
+    $missing ? not_drawn($at, $name, $missing) : unlink "$at->{data}/$name.error";
+    return unless $has_content;
     my $caption = join ' ', uniq grep { length } (map { $_->{caption} } @panels), map { columns_told($_->{first}) } map { $_->{settings}[0] // () } @sheets ? @panels : ();
     my $method = join ' ', uniq map { $_->{method} =~ /(\S.*?\.)(?= |\z)/g } @panels;
     my @plots = grep { $_->{script} } @panels;

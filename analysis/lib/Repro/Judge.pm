@@ -32,6 +32,8 @@ sub read_results {
         my $is_variant = $name =~ /-/ && -d "$home/../experiments/$name";
         $experiment->{subject} = $is_variant ? $name =~ s/-.*//r : $name;
         $experiment->{own} = read_pairs("$out/$name/experiment.tsv") if !$is_variant && -f "$out/$name/experiment.tsv";
+        # Copies of the user's tables beside the configuration (src/program/own.c).
+        $experiment->{tables}{$_} = "$out/$name/experiment.$_.tsv" for grep { -f "$out/$name/experiment.$_.tsv" } qw(checks figures);
     }
     return { home => $home, out => $out, profile => $profile, claims => \@claims, experiments => \@experiments,
         quantities => { map { $_->{name} => $_ } read_table("$home/quantities.tsv", qw(name words least most)) } };
@@ -85,7 +87,10 @@ sub problems_of {
 sub judge_table {
     my ($results, $experiment, $table, $is_users) = @_;
     my @stated = grep { $_->{experiment} eq $experiment->{subject} } read_table("$results->{home}/paper/settings.tsv", qw(experiment key stated preset otherwise));
-    my @checks = map { evaluate_row($experiment, $_, $is_users) } read_checks($table, known_names($results, $experiment));
+    my $known = known_names($results, $experiment);
+    # Every report reads this table, also before the runs that it names are complete: what is missing gets a warning.
+    delete @$known{qw(columns groups)} if $table eq ($experiment->{tables}{checks} // '');
+    my @checks = map { evaluate_row($experiment, $_, $is_users) } read_checks($table, $known);
     my @verdicts;
     for my $claim (@{ $results->{claims} }) {
         my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no values known for this reward';
@@ -112,8 +117,9 @@ sub judge {
         my @own = $experiment->{own} ? own_checks($experiment, $experiment->{own}{claims} // '') : ();
         @$experiment{qw(own_checks own_verdicts without_verdict)} = (\@own, [], []);
         $experiment->{warnings} = [ uniq map { "experiment.claims: $_->{problem}" } grep { $_->{problem} } @own ];
-        my $table = $tables{$name} // first { -f } map { "$results->{home}/$_/checks.tsv" } $name, $experiment->{subject};
-        push @verdicts, judge_table($results, $experiment, $table, $tables{$name} || !-d "$results->{home}/../experiments/$name") if defined $table;
+        my $users = $tables{$name} // $experiment->{tables}{checks};
+        my $table = $users // first { -f } map { "$results->{home}/$_/checks.tsv" } $name, $experiment->{subject};
+        push @verdicts, judge_table($results, $experiment, $table, $users || !-d "$results->{home}/../experiments/$name") if defined $table;
     }
     my %home = map { $_->{id} => $_->{experiment} } @{ $results->{claims} };
     my $away = sub { $_[0]{experiment} =~ s/-.*//r ne $home{ $_[0]{claim} } };

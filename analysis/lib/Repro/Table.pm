@@ -8,7 +8,7 @@ use strict;
 use warnings;
 use Encode ();
 use Exporter 'import';
-our @EXPORT_OK = qw(content_of read_table read_pairs write_file write_table number refuse names_in);
+our @EXPORT_OK = qw(content_of read_table read_with_defaults read_pairs write_file write_table number refuse names_in);
 
 my $LARGEST = 64 << 20;
 
@@ -77,6 +77,18 @@ sub read_table {
     }
     refuse($path, "is empty, expected the columns @needed") if !@names && @needed;
     return @rows;
+}
+
+# read_with_defaults(PATH, [COLUMN...], OPTIONAL => DEFAULT...): as read_table. Where an optional column is left out, an unknown one is
+# refused, because it may be that one misspelt.
+sub read_with_defaults {
+    my ($path, $needed, %default) = @_;
+    my @rows = read_table($path, @$needed) or return;
+    my %known = map { $_ => 1 } @$needed, keys %default, qw(_file _line);
+    my ($unknown) = grep { !$known{$_} } sort keys %{ $rows[0] };
+    my @absent = grep { !exists $rows[0]{$_} } sort keys %default;
+    refuse($path, "found the column '$unknown', expected one of @absent") if defined $unknown && @absent;
+    return map { +{ %default, %$_ } } @rows;
 }
 
 # What `orw export --provenance` prints, as a hash.
