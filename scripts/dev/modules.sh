@@ -4,7 +4,7 @@
 # not belong there, such as a script's stray output. Prints what does not hold; exit status 1.
 set -eu
 cd "$(dirname "$(readlink -f "$0")")/../.."
-order='base parallel data tensor model store flow encoder reward method metric fit reader loop program cli experiments'
+order='base parallel data tensor model store flow encoder reward method metric space fit reader loop program cli experiments'
 status=0
 
 stray=$(git ls-files | cut -d / -f 1 | sort -u | grep -vxE '\.[a-z-]+|[A-Z]+(\.md|\.cff)?|Makefile|pyproject\.toml|reproduce\.sh|[a-z]+' || true)
@@ -18,7 +18,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
             "schedule parallel ranks loop " \
             "textfile base home base imported store named base version base diffusion model labels model latent model pipeline store " \
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \
-            "pretrained store resize data tabular data judge metric terms method pool parallel cost fit prompted fit " \
+            "dataset data pretrained store resize data tabular data judge metric terms method pool parallel cost fit prompted fit " \
             "blend model solver flow", pairs, " ")
         for (i = 1; pairs[i]; i += 2) module_of[pairs[i]] = pairs[i + 1]
     }

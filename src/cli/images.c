@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 
 #include "images.h"
+#include "orw/private/dataset.h"
 
 /* ---------------------------------------------------------------- in -------------------------------------------- */
 
@@ -60,7 +61,7 @@ static orw_status read_samples(const char *path, orw_dataset **images) {
     orw_samples samples;
     ORW_CALL(orw_samples_read(path, &samples));
     warn_of_skipped(path, &samples);
-    *images = calloc(1, sizeof **images);
+    *images = orw_dataset_allocate();
     if (*images) {
         const char *slash = strrchr(path, '/');
         **images = (orw_dataset){.count = samples.count,

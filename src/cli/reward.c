@@ -36,6 +36,8 @@ typedef struct measures {
         sd[1 + ORW_MOST_REWARDS], not_finite[1 + ORW_MOST_REWARDS], repeat[1 + ORW_MOST_REWARDS],
         others[1 + ORW_MOST_REWARDS];
     double milliseconds;
+    const char *noun; /* of a sample */
+    char title[32];   /* of the progress line */
 } measures;
 
 /* ---------------------------------------------------------------- scoring --------------------------------------- */
@@ -99,7 +101,8 @@ static void summarise(measures *m, int c) {
 }
 
 static orw_status measure(orw_cli_scorer *scorer, measures *m) {
-    orw_progress_begin(&m->progress, "images scored", 0, 4 * m->count);
+    snprintf(m->title, sizeof m->title, "%ss scored", m->noun);
+    orw_progress_begin(&m->progress, m->title, 0, 4 * m->count);
     ORW_CALL(score_all(scorer, m, BATCH, false, m->scores));
     const double began = orw_seconds();
     ORW_CALL(score_all(scorer, m, BATCH, false, m->again));
@@ -174,32 +177,36 @@ static bool print(const orw_rewards *rewards, const measures *m) {
     for (int c = 0; c < m->columns; c++) {
         const char *name = c ? rewards->part[c - 1].column : "reward";
         const double tolerance = rounding * m->sd[c] + 1e-6 * fmax(fabs(m->minimum[c]), fabs(m->maximum[c]));
-        if (m->not_finite[c] > 0) orw_warn("%s: %g of %d images have no finite one", name, m->not_finite[c], m->count);
+        if (m->not_finite[c] > 0)
+            orw_warn("%s: %g of %d %ss have no finite one", name, m->not_finite[c], m->count, m->noun);
         if (m->repeat[c] > 0)
-            orw_warn("%s: the same images have another one the second time: results cannot be repeated", name);
+            orw_warn("%s: the same %ss have another one the second time: results cannot be repeated", name, m->noun);
         if (m->others[c] > tolerance)
-            orw_warn("%s: an image has another one alone, or in another order, than among others: results would depend "
+            orw_warn("%s: a sample has another one alone, or in another order, than among others: results would depend "
                      "on how batches are cut",
                      name);
         const double most = fmax(fabs(m->minimum[c]), fabs(m->maximum[c]));
         const bool whole = most > 0 && most < FLT_MIN;
         if (whole)
-            orw_warn("%s: no image has more than %.2g: are these the bytes of integers? expected 32-bit reals", name,
+            orw_warn("%s: no sample has more than %.2g: are these the bytes of integers? expected 32-bit reals", name,
                      most);
         if (!whole && m->count - m->not_finite[c] > 1 && m->minimum[c] == m->maximum[c])
-            orw_warn("%s: is %g for every image: nothing can be learnt from a constant reward", name, m->minimum[c]);
+            orw_warn("%s: is %g for every %s: nothing can be learnt from a constant reward", name, m->minimum[c],
+                     m->noun);
         good = good && !whole && m->not_finite[c] == 0 && m->repeat[c] == 0 && m->others[c] <= tolerance;
     }
     return good;
 }
 
 static orw_status run(orw_cli_scorer *scorer, int wanted, bool *good) {
-    measures m = {.count = wanted < scorer->data->count ? wanted : scorer->data->count, .columns = 1};
+    measures m = {.count = wanted < scorer->data->count ? wanted : scorer->data->count,
+                  .columns = 1,
+                  .noun = scorer->space.kind->noun};
     if (orw_rewards_is_sum(&scorer->rewards)) m.columns += scorer->rewards.count;
     const size_t numbers = (size_t)m.count * (size_t)m.columns;
     m.which = malloc((size_t)m.count * sizeof *m.which);
     m.scores = malloc(3 * numbers * sizeof *m.scores);
-    orw_status status = m.which && m.scores ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d images", m.count);
+    orw_status status = m.which && m.scores ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", m.count);
     if (status == ORW_OK) {
         m.again = m.scores + numbers;
         m.alone = m.again + numbers;

@@ -1,4 +1,4 @@
-/* rows.c - rows of a table out of the commands: a model's samples, a samples file, or a table as it is read. */
+/* rows.c - rows of a table out of the commands: a samples file, or a table as it is read. */
 #include "rows.h"
 
 #include <math.h>
@@ -12,12 +12,10 @@ static bool is_array(const char *to) {
     return orw_sheet_takes(to) && strcasecmp(strrchr(to, '.'), ".npy") == 0;
 }
 
-orw_status orw_cli_rows_check(const char *to, bool samples, bool decimal_comma) {
-    const bool stored = samples && !orw_cli_is_plain(to) && orw_cli_ending_fits(to, ".h5", NULL);
-    if (!stored && !orw_sheet_takes(to))
-        return orw_error(ORW_ERR_INPUT, "%s: expected NAME.csv, NAME.tsv%s or NAME.npy for rows of a table", to,
-                         samples ? ", NAME.h5" : "");
-    if (!decimal_comma || !(stored || is_array(to))) return ORW_OK;
+static orw_status check_output(const char *to, bool decimal_comma) {
+    if (!orw_sheet_takes(to))
+        return orw_error(ORW_ERR_INPUT, "%s: expected NAME.csv, NAME.tsv or NAME.npy for rows of a table", to);
+    if (!decimal_comma || !is_array(to)) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "--decimal-comma: found with %s, expected NAME.csv or NAME.tsv", to);
 }
 
@@ -27,7 +25,7 @@ static const float *list_named(const orw_sheet *sheet, const char *name) {
     return NULL;
 }
 
-orw_status orw_cli_rows_write(const char *to, const orw_sheet *sheet, bool decimal_comma) {
+static orw_status write_rows(const char *to, const orw_sheet *sheet, bool decimal_comma) {
     const float *unscored = is_array(to) ? list_named(sheet, "unscored") : NULL;
     int count = 0;
     for (int i = 0; unscored && i < sheet->count; i++) count += unscored[i] != 0;
@@ -37,7 +35,7 @@ orw_status orw_cli_rows_write(const char *to, const orw_sheet *sheet, bool decim
 }
 
 static orw_status put(const char *place, const orw_sheet *sheet, bool decimal_comma) {
-    if (place) return orw_cli_rows_write(place, sheet, decimal_comma);
+    if (place) return write_rows(place, sheet, decimal_comma);
     orw_sheet_print(sheet, '\t', decimal_comma ? ',' : '.', stdout);
     return ORW_OK;
 }
@@ -91,7 +89,7 @@ orw_status orw_cli_rows_export(const char *from, const char *to, const orw_cli_t
     char file[ORW_OUTPUT];
     const char *place = strcmp(to, "-") == 0 ? NULL : file;
     if (place) ORW_CALL(orw_cli_images_beside(to, from, file));
-    if (place) ORW_CALL(orw_cli_rows_check(place, false, decimal_comma));
+    if (place) ORW_CALL(check_output(place, decimal_comma));
     if (orw_tabular_is_named(from) && orw_cli_is_dataset(from))
         return export_table(from, place, settings, decimal_comma);
     if (orw_sheet_takes(from)) return orw_error(ORW_ERR_INPUT, "%s: expected a samples file, or table:%s", from, from);

@@ -10,8 +10,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "images.h"
+#include "orw/private/space.h"
 #include "prompts.h"
-#include "rows.h"
 
 static const char usage[] =
     "usage: orw sample MODEL.h5 OUT [--count N] [--seed S] [--solver NAME] [--steps N] [--tolerance X]\n"
@@ -267,53 +268,11 @@ static orw_status describe(const request *asked, const models *m, const orw_solv
     return asked->label < 0 ? ORW_OK : orw_dictionary_set(about, "label", "%d", asked->label);
 }
 
-/* What is drawn, as it is kept: latents, or the images that the decoder makes of them. */
-typedef struct drawn {
-    int count, height, width, channels;
-    float *x;
-    const float *classes;        /* [count]; NULL: none */
-    const orw_dictionary *about; /* what they are called */
-    const orw_columns *columns;  /* NULL: they are no rows of a table */
-} drawn;
-
-/* Formats that know images alone take none of other channels. */
-static orw_status check_format(const request *asked, const orw_network *flow, int channels) {
-    const char *out = asked->out;
-    if (orw_network_columns(flow)) return orw_cli_rows_check(out, true, asked->decimal_comma);
-    if (asked->decimal_comma || (orw_sheet_takes(out) && !orw_cli_is_plain(out)))
-        return orw_error(ORW_ERR_INPUT,
-                         "%s: %s draws images; expected NAME.h5, NAME.npy, or NAME/ for a folder of PNG files%s", out,
-                         asked->model, asked->decimal_comma ? ", without --decimal-comma" : "");
-    if (!orw_cli_is_plain(out) || channels == 1 || channels == 3) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: samples of %d channels, expected 1 or 3 for images (NAME.h5 takes any)", out,
-                     channels);
-}
-
-/* Pixels, for a format that knows no more. */
-static orw_status write_images(const char *out, const drawn *d) {
-    orw_dataset images = {.count = d->count, .height = d->height, .width = d->width, .channels = d->channels};
-    const size_t all = (size_t)d->count * (size_t)images.height * (size_t)images.width * (size_t)images.channels;
-    images.pixels = malloc(all);
-    if (!images.pixels) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d images", out, d->count);
-    for (size_t i = 0; i < all; i++) images.pixels[i] = orw_pixel(d->x[i]);
-    orw_status status = d->classes ? orw_classes_caption(d->about, d->classes, &images) : ORW_OK;
-    if (status == ORW_OK) status = orw_cli_images_write(out, &images, NULL);
-    for (int i = 0; i < images.count && images.captions; i++) free(images.captions[i]);
-    free(images.captions);
-    free(images.pixels);
-    return status;
-}
-
-static orw_status write_samples(const orw_comm *comm, const orw_plan *plan, const request *asked, const drawn *d,
-                                const orw_dictionary *about) {
-    const char *out = asked->out;
-    const orw_samples_list lists[] = {{ORW_SAMPLES_CLASS, d->classes}, {NULL, NULL}};
-    const orw_sheet sheet = {.columns = d->columns, .count = d->count, .rows = d->x, .classes = d->classes};
-    if (d->columns && orw_sheet_takes(out)) return orw_cli_rows_write(out, &sheet, asked->decimal_comma);
-    if (d->columns) return orw_cli_named(orw_samples_write_rows(comm, plan, out, d->columns, d->x, lists, about), out);
-    if (orw_cli_is_plain(out)) return write_images(out, d);
-    return orw_cli_named(orw_samples_write_lists(comm, plan, out, d->height, d->width, d->channels, d->x, lists, about),
-                         out);
+static orw_status write_samples(const orw_comm *comm, const orw_plan *plan, const orw_space *space,
+                                const orw_space_output *output, const orw_dictionary *about) {
+    const orw_samples_list lists[] = {{ORW_SAMPLES_CLASS, output->classes}, {NULL, NULL}};
+    return orw_cli_named(space->kind->write(space, comm, plan, output->path, output->samples, lists, about),
+                         output->path);
 }
 
 static orw_decoder decoder_of(const models *m) {
@@ -351,25 +310,25 @@ static orw_status open_prompts(const orw_comm *comm, const request *asked, model
     return orw_cli_prompts_give(comm, &prompted, flow, &m->prompts.network, &m->prompts.values, &m->row);
 }
 
-/* Latents x[count, D] are replaced by their images[count, pixels]. */
-static orw_status decode(const models *m, int count, size_t D, size_t pixels, float **x) {
-    const int step = m->decoder.network ? 1 : BATCH; /* a decoder of its own file takes seconds for an image */
+/* x[count, D] is replaced by the decoded samples. */
+static orw_status decode(const orw_space *space, int count, size_t D, float **x) {
+    const size_t size = orw_shape_size(space->kind->shape(space));
+    const int step = space->kind->decodes_locally ? 1 : BATCH; /* a large decoder takes seconds for an image */
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     ORW_CALL(orw_tape_create(&tape));
-    float *images = malloc((size_t)count * pixels * sizeof *images);
-    if (!images) return orw_error(ORW_ERR_SYSTEM, "out of memory for %d images", count);
+    float *samples = malloc((size_t)count * size * sizeof *samples);
+    if (!samples) return orw_error(ORW_ERR_SYSTEM, "out of memory for %d %ss", count, space->kind->noun);
     orw_status status = ORW_OK;
     orw_progress progress;
     orw_progress_begin(&progress, "decode", 0, count);
     for (int i = 0, some; i < count && status == ORW_OK; i += some) {
         some = count - i < step ? count - i : step;
-        status =
-            orw_decode(decoder_of(m), m->flow.network, tape, some, *x + (size_t)i * D, images + (size_t)i * pixels);
+        status = space->kind->decode(space, tape, some, *x + (size_t)i * D, samples + (size_t)i * size);
         orw_progress_update(&progress, i + some, "");
     }
     orw_progress_end(&progress);
     free(*x);
-    *x = images;
+    *x = samples;
     return status;
 }
 
@@ -396,8 +355,11 @@ static orw_status sample(const orw_comm *comm, const request *asked) {
     if (status != ORW_OK) goto done;
     orw_network_shape(m.flow.network, &height, &width, &channels);
     const size_t D = (size_t)height * (size_t)width * (size_t)channels;
-    orw_decoded_shape(decoder_of(&m), m.flow.network, &height, &width, &channels);
-    ORW_TRY(status, check_format(asked, m.flow.network, channels), done);
+    const orw_space space = orw_space_resolve((orw_space){.flow = m.flow.network, .decoder = decoder_of(&m)});
+    orw_space_output output = {
+        .path = asked->out, .count = asked->count, .about = m.about, .decimal_comma = asked->decimal_comma};
+    bool shown;
+    ORW_TRY(status, space.kind->check_output(&space, &output, &shown), done);
     ORW_TRY(status, open_prompts(comm, asked, &m), done);
     ORW_TRY(status, make_conditions(asked, &m, &conditions), done);
     ORW_TRY(status, check_learnt(asked, &m, conditions, &solver), done);
@@ -408,14 +370,13 @@ static orw_status sample(const orw_comm *comm, const request *asked) {
         goto done;
     }
     ORW_TRY(status, draw(asked, &field, &solver, conditions, D, x, &evaluations), done);
-    const orw_columns *columns = orw_network_columns(m.flow.network);
-    if (decoder_of(&m).network || columns)
-        ORW_TRY(status, decode(&m, asked->count, D, (size_t)height * (size_t)width * (size_t)channels, &x), done);
+    if (space.kind->decode) ORW_TRY(status, decode(&space, asked->count, D, &x), done);
     ORW_TRY(status, orw_dictionary_create(&about), done);
     ORW_TRY(status, list_classes(m.flow.network, conditions, asked->count, &classes), done);
     ORW_TRY(status, describe(asked, &m, &solver, evaluations, about), done);
-    status = write_samples(comm, &plan, asked,
-                           &(drawn){asked->count, height, width, channels, x, classes, m.about, columns}, about);
+    output.samples = x;
+    output.classes = classes;
+    status = shown ? space.kind->show(&space, &output) : write_samples(comm, &plan, &space, &output, about);
 done:
     orw_dictionary_destroy(&about);
     free(x);

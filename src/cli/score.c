@@ -43,7 +43,8 @@ static orw_status print_scores(orw_cli_scorer *scorer, const request *asked) {
     const orw_rewards *rewards = &scorer->rewards;
     const orw_dataset *data = scorer->data;
     if (asked->first >= data->count)
-        return orw_error(ORW_ERR_INPUT, "--first: %d, but %s has %d images", asked->first, data->name, data->count);
+        return orw_error(ORW_ERR_INPUT, "--first: %d, but %s has %d %ss", asked->first, data->name, data->count,
+                         scorer->space.kind->noun);
     int left = data->count - asked->first, count = asked->count && asked->count < left ? asked->count : left;
     for (int done = 0; done < count; done += BATCH) {
         int which[BATCH], batch = count - done < BATCH ? count - done : BATCH;

@@ -186,8 +186,9 @@ static orw_status open_data(const orw_cli_scored *asked, orw_cli_scorer *scorer)
     orw_dataset_options options;
     orw_dataset_configure(scorer->config, &options);
     ORW_CALL(orw_cli_check_made_here(asked->dataset, &asked->settings));
-    ORW_CALL(orw_tabular_check_keys(scorer->config, asked->dataset));
-    if (orw_tabular_is_named(asked->dataset)) return orw_tabular_open(asked->dataset, scorer->config, &scorer->data);
+    ORW_CALL(orw_space_check_source(scorer->config, asked->dataset));
+    const orw_space_kind *kind = orw_space_kind_of_source(asked->dataset);
+    if (kind->open) return kind->open(asked->dataset, scorer->config, &scorer->data);
     if (!orw_cli_is_made_here(asked->dataset)) return orw_dataset_open(asked->dataset, &options, &scorer->data);
     ORW_CALL(orw_scenes_open(asked->dataset, scorer->config, NULL, &scorer->data, NULL));
     return orw_dataset_reshape(&options, scorer->data);
@@ -211,7 +212,8 @@ static orw_status open_all(const char *key, const orw_cli_scored *asked, orw_cli
         return orw_error(ORW_ERR_INPUT, "--model: given %d times, expected at most %d", asked->models.count,
                          ORW_CLI_MODELS);
     ORW_CALL(open_data(asked, scorer));
-    if (orw_tabular_of(scorer->data)) ORW_CALL(orw_rewards_take_rows(key, asked->expression, false));
+    scorer->space = orw_space_resolve((orw_space){.data = scorer->data});
+    if (scorer->space.kind->check_rewards) ORW_CALL(scorer->space.kind->check_rewards(key, asked->expression, false));
     scorer->host = (orw_reward_host){.config = scorer->config,
                                      .height = scorer->data->height,
                                      .width = scorer->data->width,
@@ -224,9 +226,8 @@ static orw_status open_all(const char *key, const orw_cli_scored *asked, orw_cli
     scorer->host.example = scorer->conditions;
     for (int m = 0; m < asked->models.count; m++) ORW_CALL(load_model(scorer, asked->models.texts[m], m));
     ORW_CALL(orw_tape_create(&scorer->tape));
-    const orw_tabular *table = orw_tabular_of(scorer->data);
-    if (table) ORW_CALL(orw_rewards_name_columns(table->columns->count, table->columns->names));
-    orw_rewards_try_on(table && table->set.count > 1 ? table->rows : NULL);
+    ORW_CALL(orw_space_prepare_rewards(&scorer->space));
+    orw_rewards_try_on(orw_space_trial_samples(&scorer->space));
     const orw_status status = orw_rewards_parse(key, asked->expression, &scorer->host, &scorer->rewards);
     orw_rewards_try_on(NULL);
     return status;
@@ -256,7 +257,7 @@ orw_status orw_cli_scorer_score(orw_cli_scorer *scorer, const int *which, int co
     const size_t width = (size_t)host->condition_width;
     float *x = malloc((size_t)count * D * sizeof *x + 1);
     int *conditions = malloc((size_t)count * (width + 1) * sizeof *conditions);
-    orw_status status = x && conditions ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d images", count);
+    orw_status status = x && conditions ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", count);
     for (int i = 0; i < count && status == ORW_OK; i++) {
         orw_dataset_image(scorer->data, which[i], false, x + (size_t)i * D);
         if (scorer->conditions)

@@ -2,7 +2,7 @@
 #ifndef ORW_CLI_SCORING_H
 #define ORW_CLI_SCORING_H
 
-#include "orw/data.h"
+#include "orw/private/space.h"
 #include "orw/reward.h"
 
 #include "cli.h"
@@ -27,6 +27,7 @@ enum { ORW_CLI_MODELS = 8 };
 typedef struct orw_cli_scorer {
     orw_config *config;
     orw_dataset *data;
+    orw_space space;
     orw_sprites *sprites; /* of scenes with captions */
     orw_model model[ORW_CLI_MODELS];
     char role_text[ORW_CLI_MODELS][ORW_REWARD_NAME];

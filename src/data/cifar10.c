@@ -78,7 +78,7 @@ static orw_status read_file(records *all, const char *path) {
 
 /* Planes become NHWC. */
 static orw_status assemble(const records *all, const char *name, orw_dataset **dataset) {
-    orw_dataset *d = calloc(1, sizeof *d);
+    orw_dataset *d = orw_dataset_allocate();
     if (!d) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", name);
     *dataset = d;
     d->count = (int)(all->size / record);

@@ -242,7 +242,7 @@ static orw_status allocate(const orw_dataset *from, int count, orw_dataset *d) {
 
 /* The images whose mark is `mark`, `count` of them. */
 static orw_status pick(const orw_dataset *from, const uint8_t *marks, uint8_t mark, int count, orw_dataset **dataset) {
-    orw_dataset *d = calloc(1, sizeof(orw_tabular)); /* room for either */
+    orw_dataset *d = orw_dataset_allocate();
     if (!d) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", from->name);
     *d = (orw_dataset){.height = from->height,
                        .width = from->width,

@@ -5,9 +5,15 @@
 #include <stdlib.h>
 #include <string.h>
 
-/* orw_dataset is released, and has no member to say so. */
+#include "orw/private/dataset.h"
+
+orw_dataset *orw_dataset_allocate(void) {
+    orw_tabular *table = calloc(1, sizeof *table);
+    return (orw_dataset *)table;
+}
+
 const orw_tabular *orw_tabular_of(const orw_dataset *dataset) {
-    const bool is_table = dataset && !dataset->pixels && strncmp(dataset->name, "table:", strlen("table:")) == 0;
+    const bool is_table = dataset && !dataset->pixels && dataset->height == 1 && dataset->width == 1;
     return is_table ? (const orw_tabular *)dataset : NULL;
 }
 

@@ -153,7 +153,7 @@ static orw_status open_folder(const char *name, const char *rest, const orw_data
         free(path);
         return orw_error(ORW_ERR_INPUT, "%s: expected folder:DIR", name);
     }
-    *dataset = calloc(1, sizeof **dataset);
+    *dataset = orw_dataset_allocate();
     orw_status status = path && *dataset ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", name);
     for (size_t n = path ? strlen(path) : 0; n > 1 && path[n - 1] == '/';) path[--n] = '\0';
     orw_folder f = {.path = path};

@@ -297,7 +297,7 @@ static orw_status open_file(const char *name, const char *rest, const orw_datase
     const char *set = NULL, *labels = NULL;
     char *path = strdup(rest);
     (void)options;
-    *dataset = calloc(1, sizeof **dataset);
+    *dataset = orw_dataset_allocate();
     orw_status status = path && *dataset ? cut(name, path, &set, &labels)
                                          : orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", name);
     if (status == ORW_OK) status = take_images(path, set, *dataset);

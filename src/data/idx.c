@@ -177,7 +177,7 @@ orw_status orw_idx_load(const char *images, const char *labels, orw_dataset **da
     *dataset = NULL;
     ORW_TRY(status, load_idx(&image_file, images_magic), done);
     if (labels) ORW_TRY(status, load_idx(&label_file, labels_magic), done);
-    *dataset = calloc(1, sizeof **dataset);
+    *dataset = orw_dataset_allocate();
     status = *dataset ? assemble(&image_file, &label_file, *dataset)
                       : orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", images);
     if (status != ORW_OK) orw_dataset_destroy(dataset);

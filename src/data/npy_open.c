@@ -108,7 +108,7 @@ static orw_status load(const char *images, const char *labels, orw_dataset **dat
     char path[PATH_MAX];
     const char *inside = orw_file_exists(images) ? NULL : strstr(images, ":/");
     snprintf(path, sizeof path, "%.*s", (int)(inside ? (size_t)(inside - images) : strlen(images)), images);
-    *dataset = calloc(1, sizeof **dataset);
+    *dataset = orw_dataset_allocate();
     if (!*dataset) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a data set", images);
     snprintf((*dataset)->name, sizeof(*dataset)->name, "npy:%s", images + (basename(path) - path));
     ORW_CALL(read_file((request){.path = path, .array = inside ? inside + 2 : NULL, .both = !labels}, *dataset));

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/private/dataset.h"
 #include "scene.h"
 
 enum { most_classes = 256, generator = 2 }; /* the generator's version is part of the digest */
@@ -78,7 +79,7 @@ orw_status orw_scenes_dataset(const orw_sprites *sprites, const orw_scene_option
     *dataset = NULL;
     if (scenes) *scenes = NULL;
     ORW_CALL(orw_scene_check(sprites, options));
-    *dataset = calloc(1, sizeof **dataset);
+    *dataset = orw_dataset_allocate();
     if (scenes) truth = malloc((size_t)options->count * sizeof *truth);
     if (!*dataset || (scenes && !truth))
         ORW_TRY(status, orw_error(ORW_ERR_SYSTEM, "no memory for %d scenes", options->count), failed);

@@ -5,7 +5,7 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
-#include "orw/data.h"
+#include "orw/private/dataset.h"
 
 typedef struct orw_dataset_kind {
     const char *name;  /* what stands before the colon, or alone */

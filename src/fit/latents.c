@@ -1,4 +1,4 @@
-/* latents.c - a data set as the standardised latents of an autoencoder, and the flow that is trained on them. */
+/* latents.c - a data set as the standardised latents of an autoencoder. */
 #include "latents.h"
 
 #include <stdlib.h>
@@ -9,6 +9,7 @@ enum { PIECE = 64 }; /* images that are encoded at once */
 
 orw_status orw_latents_encode(orw_latents *latents, const orw_dataset *data, int count, bool mirrored) {
     const orw_decoder autoencoder = latents->autoencoder;
+    const orw_space space = orw_space_resolve((orw_space){.data = data, .decoder = autoencoder});
     const size_t pixels = (size_t)data->height * (size_t)data->width * (size_t)data->channels;
     const int all = mirrored ? 2 * count : count;
     int height, width, channels;
@@ -26,8 +27,7 @@ orw_status orw_latents_encode(orw_latents *latents, const orw_dataset *data, int
         for (int i = first; i < first + some; i++)
             orw_dataset_image(data, orw_dataset_spread(data, i % count, count), i >= count,
                               x + (size_t)(i - first) * pixels);
-        ORW_CALL(orw_autoencoder_encode(autoencoder.network, autoencoder.values, tape, some, x,
-                                        latents->z + (size_t)first * latents->D));
+        ORW_CALL(space.kind->encode(&space, tape, some, x, latents->z + (size_t)first * latents->D));
     }
     return ORW_OK;
 }
@@ -56,15 +56,4 @@ orw_status orw_latents_check(const orw_latents *latents, const char *key, const 
                      "%s: found a flow in the latents of another autoencoder, expected "
                      "autoencoder.init to name this flow",
                      key);
-}
-
-orw_status orw_latents_describe(const orw_latents *latents, const orw_config *config, orw_dictionary *description) {
-    int height, width, channels;
-    orw_autoencoder_latent(latents->autoencoder.network, &height, &width, &channels);
-    ORW_CALL(orw_autoencoder_describe_in(latents->autoencoder.network, description));
-    if (height * width == 1) return orw_resmlp_describe(config, channels, description);
-    ORW_CALL(orw_model_describe(config, height, width, channels, description));
-    if (*orw_config_raw(config, "model.multipliers")) return ORW_OK;
-    /* TorchCFM's lists are for whole images. */
-    return orw_dictionary_set(description, "channel_mult", height % 2 || width % 2 ? "2" : "2,2");
 }

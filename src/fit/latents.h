@@ -2,8 +2,7 @@
 #ifndef ORW_FIT_LATENTS_H
 #define ORW_FIT_LATENTS_H
 
-#include "orw/data.h"
-#include "orw/latent.h"
+#include "orw/private/space.h"
 
 typedef struct orw_latents {
     orw_decoder autoencoder; /* network NULL: none; values NULL: it is not trained yet */
@@ -18,7 +17,5 @@ const float *orw_latents_at(const orw_latents *latents, int image, bool mirrored
 void orw_latents_clear(orw_latents *latents);
 /* Does the flow that `key` names live in these latents, or in pixels where there are none? */
 orw_status orw_latents_check(const orw_latents *latents, const char *key, const orw_network *flow);
-/* The flow that is trained on them: a residual MLP for vectors, else a U-Net. */
-orw_status orw_latents_describe(const orw_latents *latents, const orw_config *config, orw_dictionary *description);
 
 #endif

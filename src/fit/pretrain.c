@@ -18,21 +18,22 @@ static int64_t batch_of(const orw_pretraining *self) {
 }
 
 /* Sample `index` of the update, and the stream that its t and x0 come from. */
-static void draw_from_data(orw_pretraining *self, int index, orw_stream *stream, float *x1, int *conditions) {
+static orw_status draw_from_data(orw_pretraining *self, int index, orw_stream *stream, float *x1, int *conditions) {
     const orw_dataset *data = self->data;
     int image = orw_order_at(&self->order, batch_of(self), index), width = self->shape.condition_width;
     bool mirrored = self->flip && orw_stream_below(stream, 2);
-    const orw_tabular *table = orw_tabular_of(data);
-    if (table)
-        orw_columns_standardise(table->columns, 1, table->rows + (size_t)image * (size_t)data->channels, x1);
-    else if (self->latents.z)
+    const orw_space *space = &self->space;
+    if (self->latents.z) { /* encoded in advance */
         memcpy(x1, orw_latents_at(&self->latents, image, mirrored), self->latents.D * sizeof *x1);
-    else
-        orw_dataset_image(data, image, mirrored, x1);
+    } else {
+        orw_dataset_image(data, image, mirrored, space->kind->encode ? self->sample : x1);
+        if (space->kind->encode) ORW_CALL(space->kind->encode(space, NULL, 1, self->sample, x1));
+    }
     if (data->conditions && conditions)
         memcpy(conditions, data->conditions + (size_t)image * (size_t)width, (size_t)width * sizeof *conditions);
     else if (conditions)
         *conditions = data->labels[image];
+    return ORW_OK;
 }
 
 static void draw_fresh(const orw_pretraining *self, int index, float *x1, int *conditions) {
@@ -43,12 +44,10 @@ static void draw_fresh(const orw_pretraining *self, int index, float *x1, int *c
 static orw_tensor *flow_matching_loss(void *context, orw_tape *tape, float *gradient, int first, int count,
                                       float *report) {
     orw_pretraining *self = context;
-    const orw_sample_shape *shape = &self->shape;
-    const orw_tabular *table = orw_tabular_of(self->data);
-    size_t D = table             ? (size_t)table->columns->varying
-               : self->latents.z ? self->latents.D
-                                 : (size_t)shape->height * (size_t)shape->width * (size_t)shape->channels;
-    int width = shape->condition_width;
+    orw_shape shape;
+    orw_network_shape(self->field.network, &shape.height, &shape.width, &shape.channels);
+    const size_t D = orw_shape_size(shape);
+    int width = self->shape.condition_width;
     orw_flow_shard shard;
     if (!orw_flow_shard_open(tape, count, D, width, &shard)) return NULL;
     shard.teacher = self->teacher, shard.update = self->update, shard.first = first;
@@ -57,30 +56,20 @@ static orw_tensor *flow_matching_loss(void *context, orw_tape *tape, float *grad
         float *x1 = shard.x1 + (size_t)i * D;
         int *conditions = width ? shard.conditions + (size_t)i * (size_t)width : NULL;
         *stream = orw_stream_open(self->seed, ORW_PURPOSE_PRETRAIN, (uint32_t)batch_of(self), (uint32_t)(first + i));
-        if (self->data)
-            draw_from_data(self, first + i, stream, x1, conditions);
-        else
+        if (!self->data)
             draw_fresh(self, first + i, x1, conditions);
+        else if (draw_from_data(self, first + i, stream, x1, conditions) != ORW_OK)
+            return NULL;
         if (width && self->dropout > 0 && orw_stream_uniform(stream) < self->dropout)
             for (int c = 0; c < width; c++) conditions[c] = -1;
     }
     return orw_flow_matching(&shard, &self->field, &self->law, tape, gradient, report);
 }
 
-/* Naming a column of classes is enough to have them learnt. */
-static orw_status describe_rows(const orw_config *config, const orw_tabular *table, orw_dictionary *description) {
-    ORW_CALL(orw_resmlp_describe(config, table->columns->varying, description));
-    if (orw_config_int(config, "model.classes") == 0)
-        ORW_CALL(orw_dictionary_set(description, "num_classes", "%d", table->set.classes));
-    return orw_dictionary_set(description, "columns", "%s", table->columns->text);
-}
-
 static orw_status describe(void *context, orw_dictionary *description) {
     const orw_pretraining *self = context;
-    if (orw_tabular_of(self->data)) return describe_rows(self->config, orw_tabular_of(self->data), description);
     if (self->generator) return self->generator->describe(self->generator->context, description);
-    if (self->latents.autoencoder.network) return orw_latents_describe(&self->latents, self->config, description);
-    return orw_model_describe(self->config, self->shape.height, self->shape.width, self->shape.channels, description);
+    return self->space.kind->describe_flow(&self->space, self->config, description);
 }
 
 /* A pair cannot be chosen where there is one of each. */
@@ -162,7 +151,12 @@ static orw_status run_on_data(const orw_place *place, const orw_dataset *data, o
                               orw_model *model) {
     const orw_config *config = place->config;
     int conditions = data->conditions ? data->condition_width : data->labels != NULL;
+    const orw_space space = orw_space_resolve((orw_space){.data = data, .decoder = autoencoder});
+    ORW_LOCAL(orw_free) float *sample = malloc(orw_shape_size(space.kind->shape(&space)) * sizeof *sample);
+    if (!sample) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for one %s", data->name, space.kind->noun);
     orw_pretraining self = {.data = data,
+                            .space = space,
+                            .sample = sample,
                             .latents = {.autoencoder = autoencoder},
                             .shape = {data->height, data->width, data->channels, conditions}};
     if (data->conditions && orw_config_bool(config, "pretrain.flip"))

@@ -19,6 +19,8 @@ typedef struct orw_pretraining {
     const orw_dataset *data; /* where the samples come from: one of the two */
     const orw_generator *generator;
     orw_sample_shape shape;
+    orw_space space;     /* of the data */
+    float *sample;       /* room for one before it is encoded */
     orw_latents latents; /* of the data, where there is an autoencoder */
     orw_flow_law law;
     orw_field field;

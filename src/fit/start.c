@@ -107,7 +107,7 @@ static orw_status check_start(const orw_pretraining *self, const orw_fit_recipe 
     const char *const key = ORW_KEY_START;
     const int taken = orw_network_condition_width(network) == 1 ? orw_network_condition_values(network) : 0;
     int classes = orw_config_has(self->config, "model.classes") ? orw_config_int(self->config, "model.classes") : 0;
-    if (classes == 0 && orw_tabular_of(self->data)) classes = self->data->classes;
+    if (classes == 0 && self->data && self->space.kind->learns_all_labels) classes = self->data->classes;
     ORW_CALL(orw_pretraining_check_shape(&self->shape, key, path, network));
     ORW_CALL(orw_latents_check(&self->latents, key, network));
     if (orw_network_adapter_rank(network) > 0)

@@ -1,39 +1,40 @@
-/* decode.c - a batch's samples as images: what rewards score, metrics measure and files keep. Those of a
- * table are rows in the user's units. */
+/* decode.c - a batch in its sample space: what rewards score, metrics measure and files store. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "finetune.h"
-#include "orw/latent.h"
 #include "orw/local.h"
+#include "orw/private/space.h"
 
-static orw_decoder decoder_of(const orw_finetune_setup *setup) {
-    if (!setup->decoder) return orw_network_autoencoder(setup->network, NULL);
-    return (orw_decoder){setup->decoder->network, setup->decoder->values};
-}
-
-size_t orw_image_shape(const orw_finetune_setup *setup, int *height, int *width, int *channels) {
-    orw_decoded_shape(decoder_of(setup), setup->network, height, width, channels);
-    return (size_t)*height * (size_t)*width * (size_t)*channels;
+static orw_space space_of(const orw_finetune_setup *setup) {
+    orw_space space = {.flow = setup->network};
+    if (setup->decoder) space.decoder = (orw_decoder){setup->decoder->network, setup->decoder->values};
+    return orw_space_resolve(space);
 }
 
 size_t orw_image_size(const orw_finetune_setup *setup) {
-    int height, width, channels;
-    return orw_image_shape(setup, &height, &width, &channels);
+    const orw_space space = space_of(setup);
+    return orw_shape_size(space.kind->shape(&space));
 }
 
 bool orw_is_decoded(const orw_finetune_setup *setup) {
-    return decoder_of(setup).network || orw_network_columns(setup->network);
+    return space_of(setup).kind->decode != NULL;
+}
+
+bool orw_decodes_locally(const orw_finetune_setup *setup) {
+    return space_of(setup).kind->decodes_locally;
 }
 
 orw_status orw_decode_samples(const orw_finetune_setup *setup, orw_tape *tape, int count, const float *x,
                               float **images) {
-    if (!orw_is_decoded(setup)) return ORW_OK;
+    const orw_space space = space_of(setup);
+    if (!space.kind->decode) return ORW_OK;
     if (!*images) *images = malloc(((size_t)count * orw_image_size(setup) + 1) * sizeof **images);
     if (!*images)
-        return orw_error(ORW_ERR_SYSTEM, "no memory for %d images of %zu numbers", count, orw_image_size(setup));
-    return orw_decode(decoder_of(setup), setup->network, tape, count, x, *images);
+        return orw_error(ORW_ERR_SYSTEM, "no memory for %d %ss of %zu numbers", count, space.kind->noun,
+                         orw_image_size(setup));
+    return space.kind->decode(&space, tape, count, x, *images);
 }
 
 orw_batch orw_batch_as_images(const orw_sample_set *set) {
@@ -44,10 +45,8 @@ orw_batch orw_batch_as_images(const orw_sample_set *set) {
     return view;
 }
 
-/* Beside a decoder of its own file, latents are measured: the images of a batch may not fit into one node. Of a
- * table, whose columns have different units, the standardised rows are. */
 static bool measures_images(const orw_sample_set *set) {
-    return set->decoded && !orw_network_columns(set->setup->network);
+    return set->decoded && space_of(set->setup).kind->measures_decoded;
 }
 
 orw_batch orw_batch_as_measured(const orw_sample_set *set) {
@@ -57,13 +56,8 @@ orw_batch orw_batch_as_measured(const orw_sample_set *set) {
 orw_status orw_store_samples(const orw_finetune_setup *setup, const orw_batch *images, const orw_samples_list *lists,
                              const char *path) {
     const orw_place *place = setup->place;
-    const orw_columns *columns = orw_network_columns(setup->network);
-    int height, width, channels;
-    if (columns)
-        return orw_samples_write_rows(place->comm, &images->plan, path, columns, images->x1, lists, place->about);
-    orw_image_shape(setup, &height, &width, &channels);
-    return orw_samples_write_lists(place->comm, &images->plan, path, height, width, channels, images->x1, lists,
-                                   place->about);
+    const orw_space space = space_of(setup);
+    return space.kind->write(&space, place->comm, &images->plan, path, images->x1, lists, place->about);
 }
 
 void orw_blank_left_out(const orw_batch *batch) {
@@ -71,20 +65,19 @@ void orw_blank_left_out(const orw_batch *batch) {
         if (batch->left_out[batch->start + i]) memset(batch->x1 + (size_t)i * batch->D, 0, batch->D * sizeof(float));
 }
 
-static bool measures_pixels(const orw_finetune_setup *setup) {
-    int height, width, channels;
-    orw_image_shape(setup, &height, &width, &channels);
-    return !setup->decoder && height * width > 1;
-}
-
 void orw_copy_measured(const orw_sample_set *set, size_t first, size_t width, float *out) {
     const orw_batch *batch = set->batch;
     const size_t D = orw_batch_as_measured(set).D;
     const float *rows = orw_pool_rows(measures_images(set) ? set->decoded : set->x1);
-    float *at = out;
-    for (int i = 0; i < batch->plan.batch; i++)
-        if (!batch->left_out[i]) at = mempcpy(at, rows + (size_t)i * D + first, width * sizeof *at);
-    if (measures_pixels(set->setup)) orw_round_pixels((size_t)(at - out), out);
+    const orw_space space = space_of(set->setup);
+    for (int i = 0; i < batch->plan.batch; i++) {
+        if (batch->left_out[i]) continue;
+        if (space.kind->quantise)
+            space.kind->quantise(&space, rows + (size_t)i * D, first, width, out);
+        else
+            memcpy(out, rows + (size_t)i * D + first, width * sizeof *out);
+        out += width;
+    }
 }
 
 /* Some columns at a time: the rows are the node's, and no rank has room for a copy. */
@@ -105,13 +98,11 @@ orw_status orw_measure_spread(const orw_sample_set *set, double *spread) {
 }
 
 orw_status orw_check_clamp(const orw_finetune_setup *setup) {
-    const bool latents = decoder_of(setup).network != NULL;
-    if (!orw_config_bool(setup->place->config, "finetune.clamp") || (!latents && measures_pixels(setup))) return ORW_OK;
+    const orw_space_kind *kind = space_of(setup).kind;
+    if (!orw_config_bool(setup->place->config, "finetune.clamp") || kind->bounded) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "finetune.clamp: found true, but the samples are %s, which have no range; expected false",
-                     latents                               ? "latents"
-                     : orw_network_columns(setup->network) ? "rows of a table"
-                                                           : "points");
+                     kind->name);
 }
 
 void orw_clamp_samples(size_t count, float *x) {

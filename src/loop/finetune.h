@@ -6,10 +6,9 @@
 
 /* ---- what the loop and the evaluation share ---- */
 
-/* The shape of a sample as an image, and the product of the three. */
-size_t orw_image_shape(const orw_finetune_setup *setup, int *height, int *width, int *channels);
-size_t orw_image_size(const orw_finetune_setup *setup);
-bool orw_is_decoded(const orw_finetune_setup *setup); /* false: samples are images already */
+size_t orw_image_size(const orw_finetune_setup *setup);    /* numbers of a decoded sample */
+bool orw_decodes_locally(const orw_finetune_setup *setup); /* does each rank hold only its own decoded samples? */
+bool orw_is_decoded(const orw_finetune_setup *setup);      /* false: samples are images already */
 /* (*images)[count, H*W*C] of latents x[count, D]; allocated if NULL, and the caller frees. Where samples are images
  * already it stays NULL. */
 orw_status orw_decode_samples(const orw_finetune_setup *setup, orw_tape *tape, int count, const float *x,

@@ -112,7 +112,7 @@ static void warn_of_difference(const scoring *self, int part, int64_t sample, fl
 static orw_status check_part(const scoring *self, int part) {
     const orw_batch *batch = self->set->batch;
     const int shard = batch->plan.per_shard, cuts = (shard - 1) / self->piece + 1;
-    const int pieces = (self->set->setup->decoder ? batch->local : batch->plan.batch) / shard * cuts;
+    const int pieces = (orw_decodes_locally(self->set->setup) ? batch->local : batch->plan.batch) / shard * cuts;
     const int count = (int)fmin(pieces_to_check(self), pieces);
     const int stride = self->schedule == ORW_SCHEDULE_DYNAMIC ? 1 : pieces / count;
     for (int k = 0; k < count && !orw_signals_asked(); k++) {
@@ -148,7 +148,7 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     scoring self = {.set = set, .asked = piece_of(setup, first), .D = orw_image_size(setup)};
     const int wanted = set->prompts ? 1 : self.asked > 0 ? self.asked : orw_pace_piece(set->pace, self.D);
     self.piece = wanted < batch->plan.per_shard ? wanted : batch->plan.per_shard;
-    if (setup->decoder)
+    if (orw_decodes_locally(setup))
         self.schedule = ORW_SCHEDULE_OWNER;
     else if (self.asked > 0 && orw_comm_size(comm) > 1)
         self.schedule = ORW_SCHEDULE_DYNAMIC;
@@ -158,8 +158,8 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     /* cppcheck-suppress memleak ; ORW_LOCAL frees it */
     ORW_CALL(orw_comm_agree(
         comm, one && copies ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", batch->plan.batch)));
-    self.x = setup->decoder ? set->images : orw_pool_rows(set->decoded ? set->decoded : set->x1);
-    self.start = setup->decoder ? batch->start : 0;
+    self.x = orw_decodes_locally(setup) ? set->images : orw_pool_rows(set->decoded ? set->decoded : set->x1);
+    self.start = orw_decodes_locally(setup) ? batch->start : 0;
     ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
                                                  .plan = &batch->plan,
                                                  .piece = wanted,

@@ -34,8 +34,9 @@ static orw_status open_batch(orw_sample_set *set, int count, int parts) {
     set->ledger_size =
         (size_t)count * (ORW_ROW_SCORED + (size_t)parts * (1 + (size_t)(set->prompts ? set->prompts : 1)));
     set->ledger = calloc(set->ledger_size, sizeof *set->ledger);
-    if (setup->decoder) set->images = malloc(((size_t)set->batch->local * orw_image_size(setup) + 1) * sizeof(float));
-    if (set->ledger && (set->images || !setup->decoder)) return ORW_OK;
+    if (orw_decodes_locally(setup))
+        set->images = malloc(((size_t)set->batch->local * orw_image_size(setup) + 1) * sizeof(float));
+    if (set->ledger && (set->images || !orw_decodes_locally(setup))) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", count);
 }
 
@@ -46,7 +47,7 @@ orw_status orw_sample_set_open(const orw_finetune_setup *setup, orw_pace *pace, 
     ORW_CALL(orw_comm_agree(comm, open_batch(set, count, parts)));
     ORW_CALL(orw_pool_create(comm, &set->batch->plan, set->batch->D, &set->x1));
     set->batch->x1 = orw_pool_own(set->x1);
-    if (setup->decoder || !orw_is_decoded(setup)) return ORW_OK;
+    if (orw_decodes_locally(setup) || !orw_is_decoded(setup)) return ORW_OK;
     ORW_CALL(orw_pool_create(comm, &set->batch->plan, orw_image_size(setup), &set->decoded));
     set->images = orw_pool_own(set->decoded);
     return ORW_OK;

@@ -6,7 +6,7 @@
 #include "classes.h"
 #include "frame.h"
 #include "orw/private/prompted.h"
-#include "rows.h"
+#include "samples.h"
 
 /* Labels without a name are called by their number. */
 static orw_status name_labels(const orw_dataset *train, orw_classes *own) {
@@ -29,7 +29,7 @@ static orw_status name_labels(const orw_dataset *train, orw_classes *own) {
 /* What a model of classes is asked for: the images' captions, else their labels. */
 static orw_status find_classes(const orw_config *config, orw_dataset *train, orw_classes *own) {
     int height, width, channels, taken = orw_config_int(config, "model.classes");
-    if (taken == 0 && orw_tabular_of(train)) taken = train->classes;
+    if (taken == 0 && orw_space_resolve((orw_space){.data = train}).kind->learns_all_labels) taken = train->classes;
     if (orw_model_is_given(config, "base.init"))
         ORW_CALL(orw_given_shape(config, "base.init", &height, &width, &channels, &taken));
     if (taken == 0 && orw_config_int(config, "model.classes") > 0)
@@ -218,7 +218,7 @@ orw_status orw_classes_load(orw_experiment *self) {
     self->pretrain = pretrain;
     self->host.condition_width = 1; /* a label, if any */
     ORW_CALL(check_prompts(self->program->config));
-    ORW_CALL(orw_rows_load(self));
+    ORW_CALL(orw_experiment_open_space(self));
     ORW_CALL(load(self));
     const orw_dataset *train = self->images.train;
     if (train && train->pixels && train->labels && train->classes > 1 && !train->nouns)

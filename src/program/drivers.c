@@ -4,6 +4,7 @@
 #include "classes.h"
 #include "frame.h"
 #include "orw/private/prompted.h"
+#include "orw/private/space.h"
 #include "orw/reader.h"
 #include "orw/scene.h"
 
@@ -21,7 +22,7 @@ static orw_status load_images(orw_experiment *self) {
     if (orw_model_is_given(config, "base.init"))
         ORW_CALL(orw_given_shape(config, "base.init", &height, &width, &channels, &classes));
     const char *set = orw_config_text(config, "data.set");
-    if (strcmp(set, "none") == 0 || orw_tabular_is_named(set)) classes = 0; /* which is then refused */
+    if (strcmp(set, "none") == 0 || orw_space_kind_of_source(set)->load) classes = 0; /* which is then refused */
     ORW_CALL(classes ? orw_classes_load(self) : orw_images_load(config, self->program->about, &self->images));
     self->host.models = NULL; /* this program has no keys for one */
     orw_log("data: %d training and %d test images of %s", self->images.train->count, self->images.test->count,

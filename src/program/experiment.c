@@ -1,12 +1,10 @@
 /* experiment.c - an experiment on images, step by step: read it from the bottom. */
 #include "orw/experiment.h"
 
-#include <math.h>
 #include <stdlib.h>
 
 #include "frame.h"
-#include "orw/latent.h"
-#include "rows.h"
+#include "samples.h"
 
 /* ---------------------------------------------------------------- models ---------------------------------------- */
 
@@ -86,7 +84,8 @@ static orw_status check_rewards(orw_experiment *self) {
     if (train) ORW_CALL(orw_metrics_check_classes(host->config, train));
     const orw_metric_offer offer = offer_to_metrics(self);
     ORW_CALL(orw_metrics_prepare(self->program->comm, &offer));
-    orw_rewards_try_on(orw_tabular_of(train) ? orw_tabular_of(train)->rows : NULL);
+    const orw_space space = orw_experiment_space(self);
+    orw_rewards_try_on(orw_space_trial_samples(&space));
     const orw_status status = orw_program_check_rewards(self->program, host);
     orw_rewards_try_on(NULL);
     return status;
@@ -141,22 +140,10 @@ static orw_status run_base(orw_experiment *self) {
 }
 
 orw_status orw_experiment_keep_base(orw_experiment *self) {
-    ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
+    const orw_space space = orw_experiment_space(self);
     const char *path =
         ORW_FORMAT("%s/runs/%s/samples/final.h5", self->program->output, REFERENCE_NAME(self->program->config));
-    if (orw_network_columns(self->base.network)) return orw_rows_keep_base(self, path);
-    ORW_CALL(orw_samples_read(path, &samples));
-    const size_t D = (size_t)samples.height * (size_t)samples.width * (size_t)samples.channels;
-    if (D != (size_t)self->host.height * (size_t)self->host.width * (size_t)self->host.channels)
-        return orw_error(ORW_ERR_INPUT, "%s: samples of another shape than the base model's", path);
-    self->base_samples = malloc((size_t)samples.count * D * sizeof *self->base_samples);
-    if (!self->base_samples) return orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", samples.count);
-    for (int i = 0; i < samples.count; i++) {
-        if (samples.reward && !isfinite(samples.reward[i])) continue; /* left out, and stored as a grey image */
-        float *x = self->base_samples + (size_t)self->base_count++ * D;
-        for (size_t k = 0; k < D; k++) x[k] = orw_from_pixel(samples.pixels[(size_t)i * D + k]);
-    }
-    return ORW_OK;
+    return space.kind->read(&space, path, &self->base_samples, &self->base_count);
 }
 
 /* ---------------------------------------------------------------- step by step ---------------------------------- */

@@ -161,7 +161,7 @@ static orw_status make_request(const orw_worker *me, const orw_scored *samples, 
         to += letters;
         for (size_t k = 0; k < numbers; k++) to = put_float(to, samples->x[k]);
     } else if (status == ORW_OK)
-        status = orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu images", me->name, count);
+        status = orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu samples", me->name, count);
     free(captions);
     return status;
 }

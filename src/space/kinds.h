@@ -1,0 +1,24 @@
+/* kinds.h - the register of sample spaces, and what the spaces of images share. Private to space. */
+#ifndef ORW_SPACE_KINDS_H
+#define ORW_SPACE_KINDS_H
+
+#include "orw/private/space.h"
+
+/* An entry for each orw_space_NAME. The first that matches is taken; the last two cover all the rest. */
+#define ORW_SPACES(SPACE)        SPACE(rows) SPACE(large_latents) SPACE(latents) SPACE(points) SPACE(pixels)
+#define ORW_SPACE_DECLARED(name) extern const orw_space_kind orw_space_##name;
+ORW_SPACES(ORW_SPACE_DECLARED)
+
+orw_shape orw_pixels_shape(const orw_space *space);
+void orw_pixels_quantise(const orw_space *space, const float *measured, size_t first, size_t width, float *out);
+orw_status orw_pixels_write(const orw_space *space, const orw_comm *comm, const orw_plan *plan, const char *path,
+                            const float *samples, const orw_samples_list *lists, const orw_dictionary *about);
+orw_status orw_pixels_read(const orw_space *space, const char *path, float **measured, int *count);
+orw_status orw_pixels_check_output(const orw_space *space, const orw_space_output *output, bool *shown);
+orw_status orw_pixels_show(const orw_space *space, const orw_space_output *output);
+
+#define ORW_STORED_AS_IMAGES                                                                                           \
+    .noun = "image", .shape = orw_pixels_shape, .write = orw_pixels_write, .read = orw_pixels_read,                    \
+    .check_output = orw_pixels_check_output, .show = orw_pixels_show
+
+#endif

@@ -1,0 +1,38 @@
+/* space.c - finds the sample space of a flow, of data, or of a data set's name. */
+#include <string.h>
+
+#include "kinds.h"
+#include "orw/reward.h"
+
+#define ENTRY(name) &orw_space_##name,
+static const orw_space_kind *const kinds[] = {ORW_SPACES(ENTRY) NULL};
+
+orw_space orw_space_resolve(orw_space space) {
+    if (!space.decoder.network) space.decoder = orw_network_autoencoder(space.flow, NULL);
+    for (int k = 0; kinds[k]; k++) {
+        space.kind = kinds[k];
+        if (space.kind->matches(&space)) break;
+    }
+    return space;
+}
+
+const orw_space_kind *orw_space_kind_of_source(const char *name) {
+    for (int k = 0; kinds[k]; k++)
+        if (kinds[k]->source && orw_choice_of(kinds[k]->source, name, strcspn(name, ":")) >= 0) return kinds[k];
+    return &orw_space_pixels;
+}
+
+orw_status orw_space_check_source(const orw_config *config, const char *name) {
+    for (int k = 0; kinds[k]; k++)
+        if (kinds[k]->check_source) ORW_CALL(kinds[k]->check_source(config, name));
+    return ORW_OK;
+}
+
+orw_status orw_space_prepare_rewards(const orw_space *space) {
+    const orw_columns *columns = space->kind->columns ? space->kind->columns(space) : NULL;
+    return columns ? orw_rewards_name_columns(columns->count, columns->names) : orw_rewards_name_columns(0, NULL);
+}
+
+const float *orw_space_trial_samples(const orw_space *space) {
+    return space->kind->trial_samples ? space->kind->trial_samples(space) : NULL;
+}
