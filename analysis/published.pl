@@ -5,8 +5,9 @@ use strict;
 use warnings;
 use FindBin;
 use lib "$FindBin::RealBin/lib";
-use List::Util qw(sum0 uniq);
-use Repro::Table qw(names_in number read_table);
+use List::Util qw(uniq);
+use Repro::Table qw(names_in read_table);
+use Repro::Words qw(hacking_words verdict_words);
 
 my $short = @ARGV && $ARGV[0] eq '--table' && shift;
 my ($folder) = @ARGV;
@@ -14,7 +15,7 @@ my ($folder) = @ARGV;
 sub cell { return $_[0] =~ s/([\\`*_\[\]<>|])/\\$1/gr =~ s/\A-\z/–/r }
 sub line { return print '| ', join(' | ', @_), " |\n" }
 sub head { line(@_); return print '|---' x @_, "|\n" }
-sub verdict { my ($row) = @_; return "**$row->{verdict}**" . ($row->{changes} eq '-' ? '' : ($row->{verdict} =~ /changes/ ? ': ' : ', with ') . cell($row->{changes})) }
+sub verdict { my ($row) = @_; return '**' . verdict_words($row) . '**' . ($row->{changes} eq '-' ? '' : ($row->{verdict} =~ /changes/ ? ': ' : ', with ') . cell($row->{changes})) }
 sub verdicts_of { return read_table("$folder/$_[0]/verdicts.tsv", qw(claim title paper here verdict changes beside hacking drift budget experiment)) }
 
 sub not_run {
@@ -22,28 +23,38 @@ sub not_run {
     return grep { !$judged{ $_->{id} } } read_table("$FindBin::RealBin/paper/claims.tsv", qw(id title paper));
 }
 
-# Further models of a claim stand on the page of the published results.
+# The experiment's page names the changed settings. Where the judge decides, the numbers in the row do not explain the verdict.
+sub short_verdict {
+    my ($row) = @_;
+    my %judge = (possible => ': the judge rejects the samples', undecided => ': the judge is undecided');
+    return '**' . verdict_words($row) . '**' . ($row->{changes} ne '-' && $row->{verdict} !~ /changes/ ? ' at changed settings' : '') . ($judge{ $row->{hacking} } // '');
+}
+
+# A row per claim and model, by the claims' numbers. Further rows of a claim repeat only its number.
 sub short_table {
     my @rows = verdicts_of('evidence');
-    my %seen;
-    head('claim', 'the paper', 'here', 'verdict');
-    line((map { cell($_) } @$_{qw(title paper here)}), verdict($_)) for grep { !$seen{ $_->{claim} }++ } @rows;
-    line((map { cell($_) } @$_{qw(title paper)}), '', 'not run') for not_run(@rows);
+    my %model = map { $_->{name} => "[$_->{model}]($_->{page})" } read_table("$FindBin::RealBin/experiments.tsv", qw(name model page));
+    my @claims = sort { substr($a->{id}, 1) <=> substr($b->{id}, 1) } read_table("$FindBin::RealBin/paper/claims.tsv", qw(id title paper));
+    head('claim', 'the paper', 'model', 'here', 'verdict');
+    for my $claim (@claims) {
+        my @results = map { [ $model{ $_->{experiment} } // cell($_->{experiment}), cell($_->{here}), short_verdict($_) ] } grep { $_->{claim} eq $claim->{id} } @rows;
+        line(cell("$claim->{id} $claim->{title}"), cell($claim->{paper}), @{ shift(@results) // [ '', '', 'not run' ] });
+        line($claim->{id}, '', @$_) for @results;
+    }
     return;
 }
 
 sub profile {
     my ($profile) = @_;
     my @rows = verdicts_of($profile);
-    my $seconds = sum0 map { (number($_->{ranks}) // 0) * (number($_->{seconds}) // 0) } read_table("$folder/$profile/times.tsv", qw(ranks seconds));
     print "\n## $profile\n\n";
-    head('claim', 'the paper', 'here', 'verdict', 'reward hacking', 'drift from real images', 'model and budget');
+    head('claim', 'the paper', 'here', 'verdict', 'reward hacking', 'sample quality', 'model and budget');
     line(cell("$_->{claim} $_->{title}"), (map { cell($_) } @$_{qw(paper here)}), verdict($_) . ($_->{beside} eq '-' ? '' : cell("; $_->{beside}")),
-        (map { cell($_) } @$_{qw(hacking drift)}), "`$_->{experiment}`: " . cell($_->{budget})) for @rows;
+        cell(hacking_words($_)), cell($_->{drift}), "`$_->{experiment}`: " . cell($_->{budget})) for @rows;
     my @missing = map { $_->{id} } not_run(@rows);
     print "\n", @missing ? 'Not run: ' . join(', ', @missing) . '. ' : '', "[claims.tsv]($profile/claims.tsv) has every check. ",
         "`$profile/EXPERIMENT.tar.gz` holds the evaluations, configuration and commit of every run, and `$profile/samples` one seed per setting. ",
-        sprintf("The runs took %.1f core-hours by the clock, beside other work.\n", $seconds / 3600);
+        "[times.tsv]($profile/times.tsv) has the wall-clock times.\n";
     return;
 }
 

@@ -23,7 +23,7 @@ more=$(comm -23 <(printf '%s\n' "$found") <(printf '%s\n' "$listed") | head -n 1
 bad=$(cd "$published" && sha256sum --check --quiet SHA256SUMS 2> /dev/null | head -n 1) || true
 [ -z "$bad" ] || die "$name/${bad%%:*}: not as it was published (${bad#*: }), expected the sum in SHA256SUMS"
 
-page=''
+page='' reworded=''
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 for folder in "$published"/*/; do
@@ -43,7 +43,10 @@ for folder in "$published"/*/; do
         line=$( (diff "$folder/claims.tsv" "$again/expected" || true) | sed -n 's/^[<>] //p' | sed -n 1p | cut -f 1-3,5,9 | tr '\t' ' ')
         die "$name/$profile/claims.tsv: '$line' is not what its tables give, expected what analysis/report.pl computes from them"
     fi
-    [ ! -f "$again/verdicts.tsv" ] || cmp -s "$again/verdicts.tsv" "$folder/verdicts.tsv" ||
+    # 0.3.0 published eleven columns, and had other words for the numbers that claims.tsv has just confirmed.
+    compared=1-
+    [ ! -f "$folder/verdicts.tsv" ] || [ "$(awk -F '\t' '{ print NF; exit }' "$folder/verdicts.tsv")" != 11 ] || compared=1,5,6,8,10,11 reworded=yes
+    [ ! -f "$again/verdicts.tsv" ] || cmp -s <(cut -f "$compared" "$again/verdicts.tsv") <(cut -f "$compared" "$folder/verdicts.tsv" 2> /dev/null) ||
         die "$name/$profile/verdicts.tsv: not what its tables give, expected what analysis/report.pl computes from them"
     for table in "$folder"*-methods.tsv; do
         [ -f "$table" ] || continue
@@ -53,7 +56,7 @@ for folder in "$published"/*/; do
     done
     awk -F '\t' -v p="$profile" '$2 == "the whole claim" && $9 !~ /^not (tested|run)$/ { printf "%s\t%s\t%s\t%s: as published\trules %s\n", p, $1, $10, $9, $17 }' "$again/claims.tsv"
 done
-[ -n "$page" ] || exit 0 # the first release's page has another form
+[[ -n $page && -z $reworded ]] || exit 0 # the pages of 0.1.0 and 0.3.0 have other forms
 write_pages "$published" "$scratch"
 for page in "$scratch"/*.md; do
     cmp -s "$page" "$published/${page##*/}" || die "$name/${page##*/}: not what the tables of claims give, expected what analysis/published.pl writes"

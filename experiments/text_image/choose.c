@@ -91,7 +91,7 @@ orw_status choose_prompts(experiment *self) {
     for (int p = 0; p < self->chosen.count && !self->program->only_looks; p++) {
         char text[160];
         orw_caption_text(self->sprites, &self->chosen.caption[p], text, sizeof text);
-        orw_log("prompt %d: %s%s", p, text, p < self->chosen.seen ? "" : " (held out)");
+        orw_log("prompt %d: %s%s", p, text, p < self->chosen.seen ? "" : " (not in pre-training)");
     }
     return ORW_OK;
 }

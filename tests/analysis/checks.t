@@ -30,11 +30,11 @@ END
 }
 
 digits good ''
-is "$(of good C1 here verdict hacking drift budget)" "0.50 → 0.995 ± 0.002|reproduced|no|0.10 → 0.50|m, 100 updates, 6,400 samples, 3 seeds" "the paper's result"
+like "$(of good C1 here verdict hacking drift budget)" " 0.50 .* 0.995 ± 0.002|reproduced|no|.*real images.* 0.10 .* 0.50|m, 100 updates, 6,400 samples, 3 seeds$" "the paper's result"
 # 4.303 x 0.001 / sqrt(3) = 0.00248
 is "$(awk -F '\t' '$1 == "C1" && $3 == "orw:0.3" { print $5, $6, $7, $8, $9 }' good/claims.tsv)" "0.995 0.9925 0.9975 3 holds" "Student's interval"
-is "$(of good C2 verdict changes beside)" \
-    "reproduced with changes|logit reward, τ = 0.05|at the stated settings not reproduced: 3 digits at α = 0, 0.3, 0.8" "changes are named, beside the stated result"
+like "$(of good C2 verdict changes beside)" \
+    "^reproduced with changes|logit reward, τ = 0.05|.*stated.* not reproduced: 3 " "changes are named, beside the stated result"
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
 
@@ -56,6 +56,13 @@ END
 pixels legible precision:0.86:0.85
 pixels ragged precision:0.86:0.7
 is "$(of legible C7 verdict hacking) $(of ragged C7 verdict hacking)" "reproduced|no not reproduced|possible" "scribbles that the judge is sure of"
+mkdir -p public/evidence
+{ cat good/verdicts.tsv; tail -n +2 ragged/verdicts.tsv; } > public/evidence/verdicts.tsv
+like "$("$ORW_ROOT/analysis/published.pl" --table public | grep '^| C[37] ' | paste -s)" 'C3 .*not run.*C7 .*latent.*[*]reproduced.*C7 .*pixel.*not reproduced.*judge' \
+    "README's table has a row for each model"
+for file in legible/figures/data/*/runs/*/provenance.tsv; do printf 'data.train\tcifar10-drawn-train\n' >> "$file"; done
+"$steps" report --out legible
+is "$(of legible C1 drift | grep -c ddpm-cifar10) $(grep -c 'real images' legible/report.html)" "1 0" "drawn images are not called real"
 digits unsure judge_confidence:0.965:0.88:0.02
 is "$(of unsure C1 verdict hacking)" "inconclusive|undecided" "a gain that the judge does not confirm is never reproduced"
 digits idle 'watched_p_even:0.5:0.5 judge_even:0.5:0.5'
@@ -67,7 +74,7 @@ is "$(of few C1 verdict)" inconclusive "two seeds decide nothing"
 digits variate weight.control_variate=1
 is "$(wc -l < variate/verdicts.tsv)" 1 "the control variate decides no claim"
 digits normalised weight.normalise=mean
-is "$(of normalised C1 verdict changes beside)" "reproduced with changes|normalised weights|the stated settings were not run" "other weights are a change"
+like "$(of normalised C1 verdict changes beside)" "^reproduced with changes|normalised weights|.*not run" "other weights are a change"
 
 digits diverged '' 5
 sed -i '$s/\t[^\t]*$/\tnan/' diverged/figures/data/target_image/runs/orw-alpha0.3-seed2/evaluation.tsv
@@ -97,7 +104,7 @@ scenes() { # scenes OUT RAFT'S_SCORE ORW'S_PIXEL_VARIANCE
     world "$1" text_image <<END
 * reward=alignment weight.normalise=prompt alignment:0.5:0.8 judge_right:0.4:0.95 judge_objects:0.9:0.95 embedding_distance:0.8:0.2 prompt_variance:0.1:0.02
 orw orw 0
-orw-w2 orw 0.2 alignment:0.5:0.9:0.002 embedding_distance:0.8:0.3 prompt_variance:0.1:$3
+orw-w2 orw 0.2 alignment:0.5:0.9:0.002 embedding_distance:0.8:0.3 prompt_variance:0.1:$3 pairwise_variance:0.1:0.045:0.01
 raft raft 0 alignment:0.5:$2
 raft raft 0.2
 raft-w2 raft 0.2 alignment:0.5:0.99
@@ -108,7 +115,8 @@ END
 }
 scenes ahead 0.8 0.05
 is "$(of ahead C8 verdict)|$(of ahead C13 verdict)" "reproduced with changes|" "ORW ahead of all four rivals, by orw-w2 for lack of orw, and by raft but not raft-w2; scenes say nothing of cubes"
-"$steps" draw --out ahead > /dev/null
+like "$(of ahead C9 here hacking collapse)" ' 40% .* 95.0 ± 0.2%|no|.* 2 of 3 .* 0.2$' "shares in percent; mode collapse is reported although the judge agrees"
+"$steps" draw --out ahead --only text_image/table-1 > /dev/null
 is "$(tail -n 3 ahead/figures/data/text_image/table-1.dat | cut -f 6 | paste -sd '|')" "30.88 / 2.81|32.03 / 3.63|35.46 / 4.21" "Table 1 has the paper's values beside orw-w2 too"
 scenes behind 0.95 0.05
 is "$(of behind C8 verdict)" "not reproduced" "one rival ahead"

@@ -6,6 +6,7 @@ package Repro::Export;
 #   runs.tsv                               the runs: name, setting, alpha, seed, complete
 #   runs/RUN/{evaluation,provenance}.tsv   likewise of the base models, runs/base*
 #   runs/RUN/samples.tsv                   the final samples, where they are rows of a table
+#   others/RUN.tsv                         text_image: the evaluation on prompts that were never fine-tuned on
 #   base/metrics.tsv                       pre-training
 #   skipped.txt                            what could not be read
 
@@ -14,7 +15,8 @@ use warnings;
 use Exporter 'import';
 use File::Copy qw(copy);
 use File::Path qw(make_path remove_tree);
-use Repro::Table qw(names_in read_pairs write_file write_table);
+use List::Util qw(uniq);
+use Repro::Table qw(content_of names_in read_pairs write_file write_table);
 our @EXPORT_OK = qw(experiments_in export_experiment call);
 
 use constant RULES => 5;
@@ -44,12 +46,14 @@ sub experiments_in {
 }
 
 # Dies with orw's own words.
-sub export_table {
-    my ($orw, $from, $table, $to) = @_;
+sub table_text {
+    my ($orw, $from, $table) = @_;
     my ($done, $text) = call($orw, 'export', $table eq 'provenance' ? ('--provenance', $from) : $table eq 'samples' ? ('--rows', '-', $from) : ($from, $table));
     die(($text =~ s/\n+\z//r =~ s/.*\n//sr =~ s/\Aorw: error: //r) . "\n") unless $done;
-    return write_file("$to/$table.tsv", $text =~ s/\A(?:warning: \Q$from\E: .*\n)+//r);
+    return $text =~ s/\A(?:warning: \Q$from\E: .*\n)+//r;
 }
+
+sub export_table { my ($orw, $from, $table, $to) = @_; return write_file("$to/$table.tsv", table_text($orw, $from, $table)) }
 
 # A run that was published is a folder of tables, and complete.
 sub export_run {
@@ -83,6 +87,20 @@ sub export_runs {
     return write_table("$data/runs.tsv", [qw(name method alpha seed complete)], @runs);
 }
 
+sub export_held_out {
+    my ($orw, $results, $data, $skipped) = @_;
+    remove_tree("$data/others");
+    for my $name (uniq 'base', names_in("$data/runs")) {
+        my ($published) = grep { -f } "$results/runs/$name/others.tsv", "$results/published/others/$name.tsv";
+        my $is_complete = -f "$results/others/$name/policy.h5";
+        next unless $is_complete || $published;
+        make_path("$data/others");
+        my $to = "$data/others/$name.tsv";
+        eval { write_file($to, $is_complete ? table_text($orw, "$results/others/$name/run.h5", 'evaluation') : content_of($published)); 1 } or push @$skipped, $@;
+    }
+    return;
+}
+
 sub export_experiment {
     my ($orw, $out, $experiment) = @_;
     my ($results, $data, @skipped) = ("$out/$experiment", "$out/figures/data/$experiment");
@@ -90,6 +108,7 @@ sub export_experiment {
     unlink "$data/base/metrics.tsv", map { "$data/$_.tsv" } @THEORY;
     copy("$results/published/$_", "$data/$_") for grep { -f "$results/published/$_" } 'provenance.tsv', map { "$_.tsv" } @THEORY;
     export_runs($orw, $results, $data, \@skipped) if -d "$results/runs" && !-f "$results/results/run.h5";
+    export_held_out($orw, $results, $data, \@skipped);
     if (-f "$results/base/run.h5") { eval { export_table($orw, "$results/base/run.h5", 'metrics', "$data/base") } // ($@ and push @skipped, $@) }
     for my $table (-f "$results/results/run.h5" ? ('provenance', @THEORY) : ()) {
         eval { export_table($orw, "$results/results/run.h5", $table, $data); 1 } or $@ =~ /has no table/ or push @skipped, $@;

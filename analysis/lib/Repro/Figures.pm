@@ -17,7 +17,7 @@ use Repro::Panels qw(panel_of is_kind);
 use Repro::Rows qw(has_rows);
 use Repro::Runs qw(select_settings);
 use Repro::Table qw(content_of names_in number read_table read_with_defaults refuse write_file);
-use Repro::Words qw(for_rows labels_of);
+use Repro::Words qw(for_drawn for_rows labels_of);
 our @EXPORT_OK = qw(declared_figures draw_experiment failures_of);
 
 my ($without_cairo, $has_cairo, @children);
@@ -148,6 +148,7 @@ sub columns_told {
     my ($run) = @_;
     my @prompts = map { $run->{about}{$_} } sort { length $a <=> length $b || $a cmp $b } grep { /\Aprompt\.[0-9]+\z/ } keys %{ $run->{about} };
     @prompts = split /\s*\|\s*/, $run->{config}{'base.prompts'} // '' unless @prompts;
+    s/\(held out\)\z/(not in pre-training)/ for @prompts; # they are fine-tuned on
     return @prompts > 1 && @prompts <= 12 ? "The samples' columns: " . join('; ', @prompts) . '.' : ();
 }
 
@@ -216,6 +217,7 @@ sub draw_figure {
     my ($at, $results, $experiment, @rows) = @_;
     my ($name, $title) = @{ $rows[0] }{qw(name title)};
     $title = for_rows($title) if grep { has_rows($_->{first}) } @{ $experiment->{settings} };
+    $title = for_drawn($title, map { $_->{first} } @{ $experiment->{settings} });
     my @panels = map { panel_of($results, $experiment, $rows[$_], @rows > 1 ? "$name-" . ($_ + 1) : $name) } 0 .. $#rows;
     my @sheets = sheets_of($at, $experiment, @rows);
     my $has_content = @panels || @sheets && $rows[0]{kind} eq 'samples';

@@ -18,7 +18,7 @@ our @EXPORT_OK = qw(read_results judge write_verdicts);
 # The columns of version 0.2.0, in their places, and what a check is made of.
 my @CLAIMS = qw(claim quantity setting paper ours low high n verdict dataset profile published published_low published_high agreement experiment
     rules paper_loss control_variate mark case role value test bound);
-my @VERDICTS = qw(claim title paper here verdict changes beside hacking drift budget experiment);
+my @VERDICTS = qw(claim title paper here verdict changes beside hacking drift budget experiment collapse);
 
 # { out, home, profile, claims, quantities, experiments }; HOME is the folder analysis.
 sub read_results {
@@ -93,7 +93,7 @@ sub judge_table {
     my @checks = map { evaluate_row($experiment, $_, $is_users) } read_checks($table, $known);
     my @verdicts;
     for my $claim (@{ $results->{claims} }) {
-        my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no values known for this reward';
+        my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no value known';
         push @verdicts, map { +{ %$_, experiment => $experiment->{name}, title => $claim->{title}, paper => $paper, place => $claim->{_line} } }
             verdicts($claim->{id}, \@stated, @checks);
     }

@@ -13,7 +13,7 @@ use Repro::Rows qw(has_rows histograms most_moved rows_of);
 use Repro::Runs qw(select_settings);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_table write_file write_table);
-use Repro::Words qw(for_rows labels_of with_interval);
+use Repro::Words qw(for_drawn for_rows labels_of with_interval);
 our @EXPORT_OK = qw(panel_of is_kind);
 
 sub write_numbers {
@@ -24,7 +24,8 @@ sub write_numbers {
 sub described {
     my ($results, $quantity, $setting) = @_;
     my $found = $results->{quantities}{$quantity} // { words => $quantity, least => '', most => '' };
-    return $setting && has_rows($setting->{first}) ? { %$found, words => for_rows($found->{words}) } : $found;
+    my $run = $setting->{first};
+    return { %$found, words => has_rows($run) ? for_rows($found->{words}) : for_drawn($found->{words}, $run) };
 }
 
 # Numbers of common.gp's styles: offline and the control have their own.
@@ -88,7 +89,7 @@ sub alpha {
     my @files = sort keys %points;
     write_numbers("$data/$_", [qw(alpha mean half)], @{ $points{$_} }) for @files;
     write_numbers("$data/$name.paper.dat", [qw(alpha value)], @paper) if @paper;
-    my $quantity = described($results, $row->{quantity});
+    my $quantity = described($results, $row->{quantity}, $settings[0]);
     my $base = $value eq 'gain' ? 0 : interval(values_of('base', $row->{quantity}, $settings[0]))->{mean} || '';
     return { script => 'compression/alpha.gp', key_rows => 2 + @files, method => over_seeds(@settings),
         set => { files => "@files", labels => [ 'here', 'no reward' ], ylabel => ($value eq 'gain' ? 'gain in ' : '') . $quantity->{words}, level => '', level_label => '', base => $base,
@@ -111,14 +112,14 @@ sub pairs {
     my @labels = labels_of(@settings);
     return { script => 'pairs.gp', key_rows => key_rows(@labels), method => 'A line per run, a large mark at its end.',
         set => { files => "@files", settings => "@kinds", labels => \@labels, styles => join(' ', styles_of(@settings)), xcolumn => '1 ' x @files,
-            ycolumn => '2 ' x @files, xlabel => described($results, $x)->{words}, ylabel => described($results, $y)->{words} } };
+            ycolumn => '2 ' x @files, xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
 }
 
 # The quantities at the end, a line per setting. `paper` has the paper's values for each selector, the base model's first.
 sub table {
     my ($results, $data, $row, $name, @settings) = @_;
     my @quantities = split ' ', $row->{quantity};
-    my @names = ('setting', (map { described($results, $_)->{words} } @quantities), 'the paper');
+    my @names = ('setting', (map { described($results, $_, $settings[0])->{words} } @quantities), 'the paper');
     my (%paper, @lines);
     @paper{ 'base', split ' ', $row->{runs} } = map { s{/}{ / }gr } split ' ', $row->{paper};
     my @labels = ('base model', labels_of(@settings));

@@ -13,7 +13,7 @@ use Repro::Controls qw(gains_against_controls);
 use Repro::Figures qw(failures_of);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Table qw(content_of names_in number read_table write_file);
-use Repro::Words qw(labels_of runs_of with_interval);
+use Repro::Words qw(for_drawn hacking_words has_drawn_data labels_of runs_of verdict_words with_interval);
 our @EXPORT_OK = qw(write_report);
 
 # ---------------------------------------------------------------- markup
@@ -28,7 +28,7 @@ sub escape {
 
 sub tag { my ($tag, @content) = @_; return \("<$tag>" . join('', map { escape($_) } @content) . '</' . $tag =~ s/ .*//sr . ">\n") }
 sub folded { my ($summary, @content) = @_; return @content ? tag('details', tag('summary', $summary), @content) : () }
-sub badge { my ($word) = @_; return tag('span class="badge ' . ($word =~ s/\W+/-/gr) . '"', $word) }
+sub badge { my ($word, $text) = @_; return tag('span class="badge ' . ($word =~ s/\W+/-/gr) . '"', $text // $word) }
 
 # Cells know their column, for narrow screens.
 sub table {
@@ -95,11 +95,11 @@ sub placed { my ($place, @figures) = @_; return grep { $_->{place}[0][0] =~ /\A(
 
 sub verdict_table {
     my @verdicts = @_;
-    return table('verdicts', [ 'claim', 'the paper', 'here', 'verdict', 'reward hacking', 'drift from real images', 'model and budget' ], map {
-        [ tag("a href=\"#$_->{experiment}-$_->{claim}\"", $_->{title}), $_->{paper}, $_->{here},
-            tag('div', badge($_->{verdict}), $_->{budget} =~ /\b[12] seeds?\z/ ? tag('div class=small', 'too few seeds') : (),
+    return table('verdicts', [ 'claim', 'the paper', 'here', 'verdict', 'reward hacking', 'sample quality', 'model and budget' ], map {
+        [ tag("a href=\"#$_->{experiment}-$_->{claim}\"", "$_->{claim} $_->{title}"), $_->{paper}, $_->{here},
+            tag('div', badge($_->{verdict}, verdict_words($_)), $_->{budget} =~ /\b[12] seeds?\z/ ? tag('div class=small', 'too few seeds') : (),
                 $_->{changes} ? tag('div class=small', "$_->{changes}; $_->{beside}") : ()),
-            $_->{hacking} eq 'possible' ? badge('possible') : $_->{hacking} =~ s/\A-\z/–/r, $_->{drift} || '–', tag('span class=small', "$_->{experiment}: $_->{budget}") ]
+            $_->{hacking} eq 'possible' ? badge('possible', hacking_words($_)) : hacking_words($_), $_->{drift} || '–', tag('span class=small', "$_->{experiment}: $_->{budget}") ]
     } @verdicts);
 }
 
@@ -112,7 +112,7 @@ sub check_table {
     my ($results, @checks) = @_;
     my $words = sub { my $known = $results->{quantities}{ $_[0] }; $known ? $known->{words} : $_[0] };
     return table('numbers', [ 'role', 'quantity', 'value', 'runs', 'the paper', 'here', 'has to be', 'seeds', '' ],
-        map { [ $_->{role}, $words->($_->{quantity}), $_->{value}, runs_of($_), $_->{paper}, check_cells($_) ] } @checks);
+        map { [ $_->{role}, for_drawn($words->($_->{quantity}), map { $_->{first} } @{ $_->{settings} }), $_->{value}, runs_of($_), $_->{paper}, check_cells($_) ] } @checks);
 }
 
 sub cases_of {
@@ -145,7 +145,7 @@ sub paper_part {
     my @verdicts = @{ $results->{verdicts} };
     my %judged = map { $_->{claim} => 1 } @verdicts;
     my @missing = map { $_->{title} } grep { !$judged{ $_->{id} } } @{ $results->{claims} };
-    my $drawn = grep { ($_->{first}{about}{'data.train'} // '') =~ /\Acifar10-drawn/ } map { @{ $_->{settings} } } @{ $results->{experiments} };
+    my $drawn = has_drawn_data(map { $_->{first} } map { @{ $_->{settings} } } @{ $results->{experiments} });
     my @variate = map { $_->{name} } grep { grep { !uses_paper_loss($_) } @{ $_->{settings} } } grep { !$_->{own} } @{ $results->{experiments} };
     return (tag('p', 'Does ', tag('a href="https://arxiv.org/abs/2502.06061"', 'ORW-CFM-W2 (Fan et al., ICLR 2025)'), ' hold? These verdicts are of the runs in this folder, ',
             "by the paper's loss. Numbers are means over seeds with 95 % intervals; fewer than three seeds decide nothing."),

@@ -6,8 +6,9 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(first max min uniq);
+use Repro::Measure qw(values_of);
 use Repro::Table qw(number);
-use Repro::Words qw(grouped model_of short with_interval);
+use Repro::Words qw(for_drawn grouped model_of percent short with_interval);
 our @EXPORT_OK = qw(verdicts changes_of);
 
 # Is the value one of those listed? A list has words, numbers, and ranges as 0..1.
@@ -37,7 +38,7 @@ sub worst {
     return $seen{fails} ? 'fails' : $seen{unclear} || $seen{'not tested'} || $seen{'not run'} ? 'open' : 'holds';
 }
 
-# The text of the rows' column `shown`: {} is the mean with its interval, {mean} the mean alone; equal numbers stand once.
+# The text of the rows' column `shown`: {} is the mean with its interval, {mean} the mean alone, {%} and {mean%} the same in percent; equal numbers stand once.
 sub shown {
     my @checks = @_;
     my (@rows, %of);
@@ -46,11 +47,11 @@ sub shown {
         push @{ $of{ $check->{_line} } }, $check;
     }
     my $fill = sub {
-        my ($row, $alone) = @_;
-        my @numbers = map { $alone ? short($_->{mean}) : with_interval($_) } @{ $of{ $row->{_line} } };
+        my ($row, $alone, $in_percent) = @_;
+        my @numbers = map { $in_percent ? percent($_->{mean}, $alone ? 0 : $_->{half}) : $alone ? short($_->{mean}) : with_interval($_) } @{ $of{ $row->{_line} } };
         return uniq(@numbers) == 1 ? $numbers[0] : join ', ', @numbers;
     };
-    return join(' ', map { my $row = $_; $row->{shown} =~ s/\{(mean)?\}/$fill->($row, $1)/ger } @rows) =~ s/ ([,;])/$1/gr;
+    return join(' ', map { my $row = $_; $row->{shown} =~ s/\{(mean)?(%)?\}/$fill->($row, $1, $2)/ger } @rows) =~ s/ ([,;])/$1/gr;
 }
 
 sub budget {
@@ -59,6 +60,19 @@ sub budget {
     my ($updates, $samples) = map { my $column = $_; max(map { number($_->{$column}) // 0 } @last) } qw(update samples_scored);
     my $seeds = min(map { scalar keys %{ $_->{by_seed} } } @settings);
     return join ', ', model_of($settings[0]), $updates ? (grouped($updates) . ' updates', grouped($samples) . ' samples') : (), "$seeds seed" . ($seeds == 1 ? '' : 's');
+}
+
+# A judge can confirm every sample of a model that draws only one. So the seeds whose variance has halved are named, by the threshold of the
+# run's own warning. This decides nothing.
+sub collapse {
+    my @settings = @_;
+    my @found;
+    for my $setting (uniq @settings) {
+        my @kept = values_of('relative', 'pairwise_variance', $setting);
+        my $halved = grep { defined && $_ < 0.5 } @kept;
+        push @found, "$halved of " . @kept . " seeds at α = $setting->{alpha}" if $halved;
+    }
+    return @found ? 'mode collapse in ' . join(' and ', @found) : '';
 }
 
 # A case is one attempt at a claim: the checks with the same word in the column `case`. It counts once all that the claim needs was run.
@@ -75,7 +89,8 @@ sub judge_case {
     return {
         case => $checks[0]{case}, verdict => $verdict, changes => join(', ', @changes), here => shown(@{ $by{claim} }), checks => \@checks,
         hacking => !@{ $by{judge} } ? '-' : { holds => 'no', open => 'undecided', fails => 'possible' }->{$judge},
-        drift => shown(@drifts), note => shown(@{ $by{note} }), model => model_of($settings[0]), budget => budget(@settings),
+        collapse => collapse(map { $_->{settings}[0] // () } @{ $by{judge} }), drift => for_drawn(shown(@drifts), $settings[0]{first}),
+        note => shown(@{ $by{note} }), model => model_of($settings[0]), budget => budget(@settings),
         n => min(map { $_->{n} } @{ $by{claim} }), first => $settings[0]{first} };
 }
 

@@ -9,7 +9,7 @@ use List::Util qw(max min uniq);
 use POSIX qw(floor);
 use Repro::Controls qw(is_control);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(short with_interval grouped labels_of model_of data_set_of for_rows runs_of);
+our @EXPORT_OK = qw(short with_interval grouped labels_of model_of data_set_of for_rows for_drawn has_drawn_data percent runs_of verdict_words hacking_words);
 
 sub decimals { my ($x, $digits) = @_; return $x ? max(0, $digits - 1 - floor(log(abs $x) / log 10 + 1e-9)) : 0 }
 sub fixed { my ($x, $places) = @_; return sprintf('%.*f', $places, $x) =~ s/\A-(?=[0.]*\z)//r =~ s/\A-/−/r }
@@ -28,10 +28,24 @@ sub with_interval {
     return fixed($found->{mean}, $places) . ' ± ' . fixed($found->{half}, $places);
 }
 
+# A share as "97 ± 3%", or without its interval as "97%".
+sub percent {
+    my ($mean, $half) = @_;
+    return ($half ? with_interval({ mean => 100 * $mean, half => 100 * $half }) : fixed(100 * $mean, abs $mean < 0.01 || $mean > 0.99 && $mean < 1 ? 1 : 0)) . '%';
+}
+
 sub grouped { my ($count) = @_; return scalar reverse(reverse(sprintf '%.0f', $count) =~ s/(\d{3})(?=\d)/$1,/gr) }
 
 # Words about images, where the samples are rows of a table.
 sub for_rows { return $_[0] =~ s/\bthe pixels across samples\b/the standardised columns/r =~ s/\breal images\b/test rows/r }
+
+# The data set `drawn` has no real images: words about them, for these runs.
+sub has_drawn_data { return scalar grep { ($_->{about}{'data.train'} // '') =~ /\Acifar10-drawn/ } @_ }
+sub for_drawn { my ($words, @runs) = @_; return has_drawn_data(@runs) ? $words =~ s/\breal images\b/samples of ddpm-cifar10/gr : $words }
+
+# Of a row of verdicts.tsv. Measurements can agree with a theorem, but do not reproduce its proof.
+sub verdict_words { my ($row) = @_; return $row->{experiment} eq 'theory' && $row->{verdict} eq 'reproduced' ? 'consistent with closed forms' : $row->{verdict} }
+sub hacking_words { my ($row) = @_; return join('; ', grep { length && $_ ne '-' } @$row{qw(hacking collapse)}) || '–' }
 
 sub runs_of { my ($check) = @_; return join ' against ', grep { length } @$check{qw(runs against)} }
 
