@@ -74,6 +74,17 @@ profiles() {
         gsub(/[^ ]+/, "`&`", $4)
         printf "| `%s` | " (hours < 10 ? "%.1f" : "%.0f") " | %s | %s |\n", $1, hours < 1000 ? hours : 1000 * int(hours / 1000 + 0.5), $5, $4 }' experiments/profiles.tsv
 }
+# cost EXPERIMENT: a sentence on its cost in the profile `evidence`, and on that of its variants.
+cost() {
+    awk -F '\t' -v name="$1" '$1 == "evidence" {
+        n = split($3, costs, /[ =]/)
+        for (i = 1; i < n; i += 2) {
+            if (costs[i] !~ "^" name "(-|$)") continue
+            hours = costs[i + 1] / 3600
+            said = said (said ? " and " : "") sprintf("`%s` takes " (hours < 10 ? "%.1f" : "%.0f") " core-hours", costs[i], hours)
+        }
+        print "In the [profile](../../docs/running.md#profiles) `evidence`, " said "." }' experiments/profiles.tsv
+}
 # The same costs in the columns that scripts written for 0.1.0 and 0.2.0 read.
 expected_times() {
     printf '# Generated from experiments/profiles.tsv by scripts/dev/update-readme.sh.\n'
@@ -105,4 +116,5 @@ renew docs/keys.md < "$scratch/keys"
 expected_times > "$scratch/times"
 renew scripts/expected-times.tsv < "$scratch/times"
 fill docs/running.md profiles profiles
+for file in experiments/*/README.md; do fill "$file" cost cost "$(basename "${file%/*}")"; done
 [ ! -d results/published/evidence ] || fill README.md verdicts analysis/published.pl --table results/published
