@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/cost.h"
+#include "orw/private/context.h"
 #include "text_image.h"
 
 /* What is run or looked at: a policy under prompts and rewards, and what that depends on besides the policy. */
@@ -108,7 +108,7 @@ orw_status run_one(void *context, const orw_variant *variant) {
     ORW_CALL(frame_of(self, from, &self->chosen, &rewards, &frame));
     frame.base_row = self->base_row;
     ORW_CALL(orw_run_one(&frame, variant, stages));
-    if (orw_costing) return look_at_others(self, variant, from);
+    if (orw_mode_of(config) == ORW_MODE_ESTIMATE) return look_at_others(self, variant, from);
     const char *path = ORW_FORMAT("%s/%s/policy.h5", self->program->output, sub);
     ORW_CALL(orw_model_load(path, &policy.network, &policy.values, policy.digest));
     return look_at_others(self, variant, &policy);

@@ -20,7 +20,8 @@ struct orw_config {
     const void *alias_context;
     orw_config_line **lines;
     int line_count;
-    const char *quoted; /* see orw_config_quoted */
+    const char *quoted;          /* see orw_config_quoted */
+    struct orw_context *context; /* borrowed; NULL: none */
 };
 
 /* Checks `value` against the option and makes its canonical text (caller frees): equal values have equal texts.

@@ -7,6 +7,7 @@
 #include <sys/stat.h>
 
 #include "orw/local.h"
+#include "orw/private/downloads.h"
 
 bool orw_model_is_bare_name(const char *text) {
     for (const char *c = text; *c; c++)
@@ -95,6 +96,10 @@ static bool means_repository(const char *text) {
     for (size_t i = 0; ending && i < sizeof endings / sizeof *endings; i++)
         if (strcmp(ending, endings[i]) == 0) return false;
     return is_repository(text) && !orw_file_exists(ORW_FORMAT("%.*s", (int)strcspn(text, "/"), text));
+}
+
+bool orw_model_is_download(const char *text) {
+    return orw_model_is_bare_name(text) ? can_be_fetched(text) : means_repository(text);
 }
 
 orw_status orw_model_locate(const char *text, char path[ORW_OUTPUT]) {

@@ -11,10 +11,6 @@
 #include "orw/local.h"
 #include "orw/private/pool.h"
 
-orw_cost *orw_costing;
-static orw_dictionary *known;
-static double spent;
-
 /* Not the wall's: a login node has other work. */
 double orw_cpu_seconds(void) {
     struct timespec now;
@@ -22,22 +18,14 @@ double orw_cpu_seconds(void) {
     return (double)now.tv_sec + 1e-9 * (double)now.tv_nsec;
 }
 
-double orw_cost_spent(void) {
-    return spent;
-}
-
-bool orw_cost_recall(const char *name, orw_unit_cost *unit) {
-    const char *text = known ? orw_dictionary_get(known, name) : NULL;
+bool orw_cost_recall(orw_estimator *estimator, const char *name, orw_unit_cost *unit) {
+    const char *text = estimator->timings ? orw_dictionary_get(estimator->timings, name) : NULL;
     return text && sscanf(text, "%lf %lf", &unit->seconds, &unit->bytes) == 2;
 }
 
-orw_status orw_cost_remember(const char *name, orw_unit_cost unit) {
-    if (!known) ORW_CALL(orw_dictionary_create(&known));
-    return orw_dictionary_set(known, name, "%g %g", unit.seconds, unit.bytes);
-}
-
-void orw_cost_forget(void) {
-    orw_dictionary_destroy(&known);
+orw_status orw_cost_remember(orw_estimator *estimator, const char *name, orw_unit_cost unit) {
+    if (!estimator->timings) ORW_CALL(orw_dictionary_create(&estimator->timings));
+    return orw_dictionary_set(estimator->timings, name, "%g %g", unit.seconds, unit.bytes);
 }
 
 static orw_status time_calls(orw_timed_step step, void *context, orw_tape *tape, int count, double least,
@@ -49,34 +37,36 @@ static orw_status time_calls(orw_timed_step step, void *context, orw_tape *tape,
         calls++;
     } while (orw_cpu_seconds() - began < least);
     *each = (orw_cpu_seconds() - began) / calls;
-    spent += *each * calls;
     return ORW_OK;
 }
 
 /* The first call at a size touches fresh memory, and counts only where a second would take too long. */
-orw_status orw_cost_measure(const char *name, orw_timed_step step, void *context, int most, orw_unit_cost *unit) {
+orw_status orw_cost_measure(orw_estimator *estimator, const char *name, orw_timed_step step, void *context, int most,
+                            orw_unit_cost *unit) {
     const double shortest = 0.02, usual = 0.2, longest = 2; /* seconds */
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     const int few = most < 2 ? most : 2;
     double seconds = 0;
-    if (orw_cost_recall(name, unit)) return ORW_OK;
+    if (orw_cost_recall(estimator, name, unit)) return ORW_OK;
     ORW_CALL(orw_tape_create(&tape));
+    const double began = orw_cpu_seconds();
     ORW_CALL(time_calls(step, context, tape, few, 0, &seconds));
     const int count = (int)fmax(few, fmin(most, few * usual / seconds));
     if (count > few) ORW_CALL(time_calls(step, context, tape, count, 0, &seconds));
     if (seconds < longest) ORW_CALL(time_calls(step, context, tape, count, shortest, &seconds));
+    estimator->timed += orw_cpu_seconds() - began;
     *unit = (orw_unit_cost){seconds / count, (double)orw_tape_peak(tape) / count};
-    return orw_cost_remember(name, *unit);
+    return orw_cost_remember(estimator, name, *unit);
 }
 
-void orw_cost_hold(double bytes) {
+void orw_cost_hold(orw_estimator *estimator, double bytes) {
     const double mpi = 12 << 20; /* which is not started for a question */
     double pages = 0;
     FILE *about = fopen("/proc/self/statm", "r");
     if (about && fscanf(about, "%*f %lf", &pages) != 1) pages = 0;
     if (about) fclose(about);
     const double own = fmax(0, pages * (double)sysconf(_SC_PAGESIZE) - (double)orw_shareable_bytes);
-    orw_costing->bytes = fmax(orw_costing->bytes, own + mpi + bytes);
+    estimator->cost->bytes = fmax(estimator->cost->bytes, own + mpi + bytes);
 }
 
 /* ---------------------------------------------------------------- updates --------------------------------------- */
@@ -95,10 +85,10 @@ static orw_status take_step(void *context, orw_tape *tape, int count) {
     return orw_muon_step(self->optimiser, self->network, self->values, self->gradient, self->muon);
 }
 
-static orw_status time_step(const orw_network *network, bool muon, orw_unit_cost *unit) {
+static orw_status time_step(orw_estimator *estimator, const orw_network *network, bool muon, orw_unit_cost *unit) {
     const size_t P = orw_network_size(network);
     const char *name = ORW_FORMAT("optimiser %zu %d", P, muon);
-    if (orw_cost_recall(name, unit)) return ORW_OK;
+    if (orw_cost_recall(estimator, name, unit)) return ORW_OK;
     ORW_LOCAL(orw_optimiser_destroy) orw_optimiser *optimiser = NULL;
     ORW_LOCAL(orw_free)
     float *values = orw_network_values(network), *gradient = orw_network_values(network), *room = NULL;
@@ -106,25 +96,28 @@ static orw_status time_step(const orw_network *network, bool muon, orw_unit_cost
     ORW_CALL(orw_optimiser_create(P, &optimiser));
     if (muon) ORW_CALL(orw_muon_room(network, &room));
     for (size_t i = 0; i < P; i++) gradient[i] = (float)(i % 7) - 3;
-    return orw_cost_measure(name, take_step, &(stepping){network, optimiser, values, gradient, room}, 1, unit);
+    return orw_cost_measure(estimator, name, take_step, &(stepping){network, optimiser, values, gradient, room}, 1,
+                            unit);
 }
 
 orw_status orw_cost_add_updates(const orw_config *config, const char *section, const orw_network *network,
                                 double updates, orw_unit_cost gradient, int vectors, double other_bytes) {
+    orw_estimator *estimator = orw_context_of(config)->estimator;
     const char *key = ORW_FORMAT("%s.optimiser", section);
     const double sums = floor(log2(orw_config_int(config, "parallel.shards"))) + 1; /* on one rank, which has most */
     orw_unit_cost adamw, step;
-    ORW_CALL(time_step(network, false, &adamw));
-    ORW_CALL(
-        time_step(network, orw_config_has(config, key) && strcmp(orw_config_raw(config, key), "muon") == 0, &step));
+    ORW_CALL(time_step(estimator, network, false, &adamw));
+    ORW_CALL(time_step(estimator, network,
+                       orw_config_has(config, key) && strcmp(orw_config_raw(config, key), "muon") == 0, &step));
     /* What Muon takes beyond AdamW is its orthogonalisation, which the ranks divide by matrices. */
     const double shared = fmax(0, step.seconds - adamw.seconds) * (1 - orw_muon_largest_share(network));
-    orw_costing->divided += updates * (gradient.seconds + shared);
-    orw_costing->repeated += updates * (step.seconds - shared);
-    orw_costing->update = fmax(orw_costing->update, gradient.seconds);
-    orw_costing->piece = fmax(orw_costing->piece, step.seconds);
-    orw_cost_hold((vectors + 3 + sums) * (double)(orw_network_size(network) * sizeof(float)) + gradient.bytes +
-                  other_bytes);
+    estimator->cost->divided += updates * (gradient.seconds + shared);
+    estimator->cost->gradients += updates * gradient.seconds;
+    estimator->cost->repeated += updates * (step.seconds - shared);
+    estimator->cost->update = fmax(estimator->cost->update, gradient.seconds);
+    estimator->cost->piece = fmax(estimator->cost->piece, step.seconds);
+    orw_cost_hold(estimator, (vectors + 3 + sums) * (double)(orw_network_size(network) * sizeof(float)) +
+                                 gradient.bytes + other_bytes);
     return ORW_OK;
 }
 
@@ -142,20 +135,21 @@ static orw_status learn(void *context, orw_tape *tape, int count) {
     return orw_tape_backward(tape, self->fit->loss(self->fit->context, tape, self->gradient, 0, count, report), 1);
 }
 
-static orw_status time_gradient(const orw_fit *fit, int shard, orw_unit_cost *unit) {
+static orw_status time_gradient(orw_estimator *estimator, const orw_fit *fit, int shard, orw_unit_cost *unit) {
     ORW_LOCAL(orw_free) float *gradient = orw_network_values(fit->network);
     if (!gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a gradient");
-    return orw_cost_measure(fit->place->directory, learn, &(learning){fit, gradient}, shard, unit);
+    return orw_cost_measure(estimator, fit->place->directory, learn, &(learning){fit, gradient}, shard, unit);
 }
 
 /* A model that several groups of runs start from is trained once. */
 orw_status orw_cost_add_fit(const orw_fit *fit) {
     const orw_config *config = fit->place->config;
+    orw_estimator *estimator = orw_context_of(config)->estimator;
     const int batch = orw_config_int(config, ORW_FORMAT("%s.batch", fit->section)),
               shard = batch / orw_config_int(config, "parallel.shards");
     orw_unit_cost unit;
-    if (orw_cost_recall(fit->place->directory, &unit)) return ORW_OK;
-    ORW_CALL(time_gradient(fit, shard, &unit));
+    if (orw_cost_recall(estimator, fit->place->directory, &unit)) return ORW_OK;
+    ORW_CALL(time_gradient(estimator, fit, shard, &unit));
     return orw_cost_add_updates(config, fit->section, fit->network,
                                 orw_config_int(config, ORW_FORMAT("%s.updates", fit->section)),
                                 (orw_unit_cost){batch * unit.seconds, shard * unit.bytes}, 1, 0);

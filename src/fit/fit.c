@@ -194,7 +194,7 @@ static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_m
         status = run(&fit, recipe, values);
         goto done;
     }
-    if (orw_costing) {
+    if (orw_mode_of(fit.place->config) == ORW_MODE_ESTIMATE) {
         orw_network_initialise(network, orw_section_seed(fit.place->config, fit.section), values);
         ORW_TRY(status, orw_cost_add_fit(&fit), done);
         untrained->values = values;
@@ -235,7 +235,7 @@ orw_status orw_fit_or_load(const orw_fit *fit, const orw_fit_recipe *recipe, orw
         orw_network_round(model->network, fit->precision);
         return ORW_OK;
     }
-    if (orw_costing) return foresee(fit, recipe, model);
+    if (orw_mode_of(fit->place->config) == ORW_MODE_ESTIMATE) return foresee(fit, recipe, model);
     ORW_CALL(orw_place_path(fit->place, "model.h5", path, sizeof path));
     ORW_CALL(orw_place_inspect(fit->place, "model.h5", &state));
     if (state != ORW_PLACE_COMPLETE) ORW_CALL(orw_comm_agree(comm, make(fit, recipe, NULL)));

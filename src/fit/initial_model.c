@@ -7,7 +7,7 @@
 #include "orw/latent.h"
 #include "orw/named.h"
 #include "orw/pipeline.h"
-#include "orw/private/cost.h"
+#include "orw/private/context.h"
 #include "orw/private/prompted.h"
 
 bool orw_model_is_given(const orw_config *config, const char *key) {
@@ -237,7 +237,7 @@ orw_status orw_given_take(const orw_fit *fit, const orw_fit_recipe *recipe, orw_
     if (status == ORW_OK) status = tell_origin(place, origin, about);
     status = orw_comm_agree(place->comm, status);
     if (status == ORW_OK) orw_log("%s: %s (%s); nothing is trained", fit->init, path, model->digest);
-    if (status == ORW_OK && !orw_costing)
+    if (status == ORW_OK && orw_mode_of(place->config) != ORW_MODE_ESTIMATE)
         status = keep(fit, recipe, (orw_field){model->network, model->values}, model->digest, about);
     orw_dictionary_destroy(&about);
     orw_dictionary_destroy(&origin);

@@ -17,6 +17,7 @@ enum { MOST = 256 }; /* samples that a step is timed on */
 typedef struct trial {
     const orw_finetune_setup *setup;
     const orw_config *config;
+    orw_estimator *estimator;
     orw_sample_set set;
     float *gradient, t[MOST], scores[MOST];
     const orw_reward *reward;
@@ -78,7 +79,7 @@ static orw_status time_rewards(trial *self, int piece, units *found) {
         if (orw_is_choice(foreign, self->reward->name))
             found->own[p >= rewards->trained]++;
         else
-            ORW_CALL(orw_cost_measure(name, score, self, piece, &unit));
+            ORW_CALL(orw_cost_measure(self->estimator, name, score, self, piece, &unit));
         *(p < rewards->trained ? &found->trained : &found->watched) += unit.seconds;
         found->bytes = fmax(found->bytes, unit.bytes);
     }
@@ -93,15 +94,16 @@ static orw_status time_units(trial *self, int piece, int shard, units *found) {
                    orw_config_raw(self->config, "solver.guidance"), orw_config_raw(self->config, "model.precision"));
     ORW_LOCAL(orw_free) float *gradient = NULL;
     piece = at_most(self, piece), shard = at_most(self, shard);
-    ORW_CALL(orw_cost_measure(ORW_FORMAT("forward %s %d", name, piece), forward, self, piece, &found->forward));
+    ORW_CALL(orw_cost_measure(self->estimator, ORW_FORMAT("forward %s %d", name, piece), forward, self, piece,
+                              &found->forward));
     const char *training = ORW_FORMAT("train %s %d", name, shard);
-    if (shard && !orw_cost_recall(training, &found->train)) {
+    if (shard && !orw_cost_recall(self->estimator, training, &found->train)) {
         self->gradient = gradient = orw_network_values(network);
         if (!gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a gradient");
-        ORW_CALL(orw_cost_measure(training, train, self, shard, &found->train));
+        ORW_CALL(orw_cost_measure(self->estimator, training, train, self, shard, &found->train));
     }
     if (self->set.images)
-        ORW_CALL(orw_cost_measure(ORW_FORMAT("decode %s", name), decode, self, piece, &found->decode));
+        ORW_CALL(orw_cost_measure(self->estimator, ORW_FORMAT("decode %s", name), decode, self, piece, &found->decode));
     found->bytes = fmax(found->forward.bytes, found->decode.bytes);
     return time_rewards(self, piece, found);
 }
@@ -134,12 +136,12 @@ static orw_status time_metrics(trial *self, int count, double *seconds) {
         (orw_config_has(self->config, "evaluate.metrics") &&
          (orw_metrics_has(self->config, "dino") || orw_metrics_has(self->config, "prompts"))))
         return ORW_OK;
-    if (!orw_cost_recall(name, &all)) {
+    if (!orw_cost_recall(self->estimator, name, &all)) {
         ORW_CALL(observe(self, few, &shorter)); /* with what is done once */
         ORW_CALL(observe(self, few, &shorter));
         ORW_CALL(observe(self, many, &longer));
         all.seconds = shorter + fmax(0, longer - shorter) / (many - few) * fmax(0, count - few);
-        ORW_CALL(orw_cost_remember(name, all));
+        ORW_CALL(orw_cost_remember(self->estimator, name, all));
     }
     *seconds = all.seconds;
     return ORW_OK;
@@ -160,8 +162,8 @@ static int piece_of(const trial *self, const char *key) {
     return piece < shard ? piece : shard;
 }
 
-static void add_pieces(int piece, double each) {
-    orw_costing->piece = fmax(orw_costing->piece, piece * each);
+static void add_pieces(const trial *self, int piece, double each) {
+    self->estimator->cost->piece = fmax(self->estimator->cost->piece, piece * each);
 }
 
 /* *bytes: what one holds. */
@@ -177,10 +179,11 @@ static orw_status add_evaluations(trial *self, double times, double trajectories
     const double draw = passes_of(self, &solver) * each.forward.seconds;
     const double follow = 3.0 * (solver.kind == ORW_ADAPTIVE ? 100 : solver.steps) * each.forward.seconds;
     const double rest = 2 * each.forward.seconds + each.decode.seconds + each.trained + each.watched;
-    orw_costing->divided += times * (count * (draw + rest) + metrics) + trajectories * count * follow;
-    orw_costing->uncounted += times * count * (each.own[0] + each.own[1]);
-    add_pieces(piece, fmax(fmax(draw, rest), trajectories > 0 ? follow : 0));
-    orw_costing->update = fmax(orw_costing->update, count * each.decode.seconds + metrics); /* not in pieces */
+    self->estimator->cost->divided += times * (count * (draw + rest) + metrics) + trajectories * count * follow;
+    self->estimator->cost->uncounted += times * count * (each.own[0] + each.own[1]);
+    add_pieces(self, piece, fmax(fmax(draw, rest), trajectories > 0 ? follow : 0));
+    self->estimator->cost->update =
+        fmax(self->estimator->cost->update, count * each.decode.seconds + metrics); /* not in pieces */
     *bytes = count * numbers * sizeof(float) + piece * each.bytes;
     return ORW_OK;
 }
@@ -204,16 +207,16 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
                  score = each.decode.seconds + each.trained;
     const double weigh = 2.0 * method->ratio_points * each.forward.seconds;
     const int prompts = orw_asks_for(config, "finetune.relabel") ? setup->conditions.count : 1;
-    orw_costing->divided += rounds * batch * (draw + score + weigh);
-    orw_costing->uncounted += (rounds * batch * prompts + (local ? updates * learnt : 0)) * each.own[0];
-    add_pieces(piece, fmax(draw, fmax(score, weigh)));
+    self->estimator->cost->divided += rounds * batch * (draw + score + weigh);
+    self->estimator->cost->uncounted += (rounds * batch * prompts + (local ? updates * learnt : 0)) * each.own[0];
+    add_pieces(self, piece, fmax(draw, fmax(score, weigh)));
     const double learn = each.train.seconds + (fixed + orw_network_blend_until(setup->network)) * each.forward.seconds +
                          (local ? score : 0);
     const double D = (double)self->set.batch->D, image = self->set.images ? (double)orw_image_size(setup) : 0;
     const double rollout = method->point == ORW_POINT_PATH ? 0 : (sampler.solver.steps + 1) * D;
     /* A checkpoint holds the rollouts a second time. */
-    orw_costing->node_bytes = batch * (D + image + 2 * rollout) * sizeof(float);
-    orw_costing->update = fmax(orw_costing->update, batch * each.decode.seconds);
+    self->estimator->cost->node_bytes = batch * (D + image + 2 * rollout) * sizeof(float);
+    self->estimator->cost->update = fmax(self->estimator->cost->update, batch * each.decode.seconds);
     const double held = fmax(piece * each.bytes, fixed ? shard * each.forward.bytes : 0);
     return orw_cost_add_updates(config, "finetune", setup->network, updates,
                                 (orw_unit_cost){learnt * learn, shard * each.train.bytes}, 3, held + evaluation_bytes);
@@ -233,7 +236,7 @@ static orw_status add_run(trial *self) {
 static orw_status add_reference(trial *self) {
     double bytes;
     ORW_CALL(add_evaluations(self, 1, orw_config_bool(self->config, "evaluate.trajectory"), &bytes));
-    orw_cost_hold(bytes);
+    orw_cost_hold(self->estimator, bytes);
     return ORW_OK;
 }
 
@@ -261,6 +264,7 @@ orw_status orw_cost_add_run(const orw_finetune_setup *setup, bool only_evaluated
     orw_finetune_setup alone = *setup;
     alone.place = &(orw_place){.comm = setup->place->comm, .config = one_shard};
     trial self = {.setup = setup, .config = setup->place->config, .pace = orw_pace_of(setup->place)};
+    self.estimator = orw_context_of(self.config)->estimator;
     if (!self.pace.piece && keeps_whole_shards(setup->place)) self.pace.piece = INT_MAX;
     orw_status status = orw_sample_set_open(&alone, NULL, NULL, count, 1, 0, &self.set);
     if (status == ORW_OK) {

@@ -7,7 +7,7 @@
 
 #include "finetune.h"
 #include "orw/local.h"
-#include "orw/private/cost.h"
+#include "orw/private/context.h"
 
 /* The columns of every experiment; the values are written for orw_evaluate. */
 #define EVALUATION(_)                                                                                                  \
@@ -198,7 +198,7 @@ orw_status orw_evaluate_reference(const orw_finetune_setup *setup, double *row) 
     const orw_place *place = setup->place;
     char path[ORW_PATH];
     orw_place_state found;
-    if (orw_costing) return orw_cost_add_run(setup, true);
+    if (orw_mode_of(place->config) == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, true);
     ORW_CALL(orw_place_inspect(place, "policy.h5", &found));
     ORW_CALL(orw_place_path(place, "run.h5", path, sizeof path));
     if (found != ORW_PLACE_COMPLETE) ORW_CALL(evaluate_reference(setup, path));

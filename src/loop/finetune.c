@@ -7,7 +7,7 @@
 #include "orw/diffusion.h"
 #include "orw/local.h"
 #include "orw/private/blend.h"
-#include "orw/private/cost.h"
+#include "orw/private/context.h"
 
 /* At fresh t and x0 each. */
 static orw_status make_updates(orw_finetune_state *state) {
@@ -73,7 +73,7 @@ static orw_status loop(orw_finetune_state *state) {
 static orw_status run(const orw_finetune_setup *setup) {
     orw_place_state found;
     orw_finetune_state state;
-    if (orw_costing) return orw_cost_add_run(setup, false);
+    if (orw_mode_of(setup->place->config) == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, false);
     ORW_CALL(orw_place_inspect(setup->place, "policy.h5", &found));
     if (found == ORW_PLACE_COMPLETE) {
         orw_finetune_tell_changes(setup->place);

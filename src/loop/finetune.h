@@ -89,7 +89,7 @@ orw_status orw_evaluation_open(const orw_finetune_setup *setup, orw_pace *pace, 
 orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, const char *samples_path);
 
 orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *sampler); /* of a round's samples */
-/* To orw_costing: a run, or the evaluation of its reference. */
+/* Adds to the estimate: a run, or the evaluation of its reference. */
 orw_status orw_cost_add_run(const orw_finetune_setup *setup, bool only_evaluated);
 
 /* ---- the run ---- */

@@ -6,7 +6,10 @@
 
 #include "frame.h"
 
-const orw_config *orw_common;
+const orw_config *orw_common_config(const orw_config *config) {
+    const orw_context *context = orw_context_of(config);
+    return context ? context->common : config;
+}
 
 bool orw_is_axis(const orw_option *option) {
     /* Groups of samples are compared within a shard: a run may need another cut than the models it is made from. */
@@ -64,8 +67,8 @@ static bool departs(const orw_config *common, const orw_config *config, const ch
 char *orw_basis_name(const orw_config *config, const char *sub, const char *stages, char name[ORW_BASIS_NAME]) {
     const orw_option *option;
     snprintf(name, ORW_BASIS_NAME, "%s", sub);
-    for (int i = 0; orw_common && (option = orw_config_option_at(config, i)); i++)
-        if (departs(orw_common, config, option->key) && reaches(option, sub, stages))
+    for (int i = 0; (option = orw_config_option_at(config, i)); i++)
+        if (departs(orw_common_config(config), config, option->key) && reaches(option, sub, stages))
             orw_label_append(name, ORW_BASIS_NAME, option->key, orw_config_raw(config, option->key));
     return name;
 }
@@ -120,7 +123,7 @@ orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about)
 
 orw_status orw_basis_config(const orw_variant *variant, orw_config **config) {
     const orw_option *option;
-    ORW_CALL(orw_config_derive(orw_common, (const char *const[]){NULL}, config));
+    ORW_CALL(orw_config_derive(orw_common_config(variant->config), (const char *const[]){NULL}, config));
     for (int i = 0; (option = orw_config_option_at(*config, i)); i++)
         if (is_own(variant, option))
             ORW_CALL(orw_config_set(*config,

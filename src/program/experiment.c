@@ -130,7 +130,7 @@ static orw_status make_measures(orw_experiment *self) {
 
 static orw_status run_base(orw_experiment *self) {
     ORW_CALL(orw_run_base(&self->runs));
-    if (orw_costing) return ORW_OK; /* nothing was drawn */
+    if (orw_mode_of(self->program->config) == ORW_MODE_ESTIMATE) return ORW_OK; /* nothing was drawn */
     const orw_config *config = self->program->config;
     orw_status status = self->look_at_base ? self->look_at_base(self) : ORW_OK;
     if (status == ORW_OK && !self->base_samples &&

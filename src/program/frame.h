@@ -4,9 +4,9 @@
 
 #include <string.h>
 
+#include "job_table.h"
 #include "orw/config_lines.h"
 #include "orw/experiment.h"
-#include "orw/private/cost.h"
 
 static inline bool begins_with(const char *text, const char *start) {
     return strncmp(text, start, strlen(start)) == 0;
@@ -54,9 +54,8 @@ orw_status orw_groups_chosen(const orw_config *config, orw_member_body body, voi
 
 /* ---- basis.c */
 
-/* The program's configuration as file and --set have it, while the driver is at work; else NULL. It stands here because
- * the layout of orw_program is fixed. */
-extern const orw_config *orw_common;
+/* The configuration as file and --set have it, without the keys that groups set. */
+const orw_config *orw_common_config(const orw_config *config);
 /* Does the key decide how a run is made, and nothing that it is made from or measured by? */
 bool orw_is_axis(const orw_option *option);
 /* Does the key, with this value, concern what a run is made from or measured by? */
@@ -90,15 +89,15 @@ orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about)
 orw_status orw_selection_check(const orw_config *config, bool needs_runs);
 /* `body` for each basis of the chosen runs, or for the common one where there are none. Collective. */
 orw_status orw_selection_work(orw_program *program, orw_program_body body);
-orw_status orw_selection_print(const orw_config *config, const char *path); /* --runs */
-orw_status orw_selection_list(orw_program *program, orw_program_body body); /* --list */
 
-/* ---- cost.c */
+/* ---- planner.c, downloads.c */
 
-/* --cost; `work` is orw_selection_work. */
-orw_status orw_cost_print(orw_program *program, orw_program_body body,
-                          orw_status (*work)(orw_program *, orw_program_body));
-orw_status orw_cost_of_run(const orw_member *run, orw_variant_body body, void *context);
+/* --plan, and the parts of it that --list, --cost and --runs print. `path` is the configuration's file. */
+orw_status orw_print_plan(orw_program *program, orw_program_body body, const char *path, bool with_cost);
+orw_status orw_print_list(orw_program *program, orw_program_body body);
+orw_status orw_print_cost(orw_program *program, orw_program_body body);
+orw_status orw_print_runs(const orw_config *config, const char *path);
+void orw_downloads_add(const orw_config *config, orw_job *job); /* to its lists `downloads` and `missing` */
 
 /* ---- sweep_keys.c */
 
@@ -142,6 +141,10 @@ bool orw_program_is_run(const orw_program *program, const orw_place *place);
 
 /* ---- stage.c, results.c */
 
+/* Also sets the public fields only_looks and looks_ahead, by which drivers and places see the mode. */
+void orw_program_set_mode(orw_program *program, orw_mode mode);
+/* The row of a run while the planner passes through the driver; else NULL. */
+orw_job *orw_job_of(const orw_variant *variant);
 /* --stage; NULL, "all": the last. ORW_ERR_INPUT for what is none. */
 orw_status orw_program_choose_stage(orw_program *program, const char *stage);
 /* Does --stage ask for rewards? Their checks are due even while no stage is on. */

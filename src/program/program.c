@@ -4,14 +4,16 @@
 
 #include "frame.h"
 #include "orw/home.h"
+#include "orw/private/driver.h"
 #include "orw/version.h"
 
 /* What the command line says; much of it stands in the program. */
 typedef struct arguments {
     orw_program program;
+    orw_context context;
     const char *config_path, *output, *run, *set;
     const char **sets; /* all values of --set, NULL behind the last */
-    bool help, markdown, print_config, runs, list, cost, control, identities, quiet, verbose;
+    bool help, markdown, print_config, runs, plan, list, cost, complete, control, identities, quiet, verbose;
 } arguments;
 
 #define AT(member) offsetof(arguments, member)
@@ -26,6 +28,8 @@ static const struct flag {
     {"--run", "", " WHICH", AT(run), "only this group, GROUP, or run, GROUP/NAME; several with commas between"},
     {"--control", "", "", AT(control),
      "add each run's control without a reward, as the group no-reward (run.controls = true)"},
+    {"--plan", "", "", AT(plan),
+     "print the jobs with their state, dependencies, ranks and downloads, and stop; takes --cost"},
     {"--list", "", "", AT(list), "print a table of the runs and their state in DIR, and stop"},
     {"--cost", "", "", AT(cost),
      "time a few samples, print the seconds and memory that models and runs will take, and stop"},
@@ -41,7 +45,7 @@ static const struct flag {
     {"--strict", "", "", AT(program.strict), "refuse to keep, or to go on with, what was made by other code"},
     {"--shared", "", "", AT(program.shared),
      "others that say so too may work in DIR at the same time, each on runs of its own"},
-    {"--complete", "", "", AT(program.only_looks),
+    {"--complete", "", "", AT(complete),
      "do nothing; exit status 3 where something of what is asked for is not complete in DIR"},
     {"--runs", "", "", AT(runs), "print the options that select each run, a line each, and stop"},
     {"--identities", "", "", AT(identities),
@@ -90,7 +94,6 @@ static orw_status read_arguments(int argc, char **argv, arguments *found) {
         if (found->set) *set++ = found->set;
         if (found->set && begins_with(found->set, "run.only=")) found->run = NULL; /* the last one counts */
     }
-    found->program.only_looks |= found->list || found->cost;
     return *first ? orw_error(ORW_ERR_INPUT, "%s", first) : ORW_OK;
 }
 
@@ -104,11 +107,18 @@ static orw_status declare(orw_program *program, const orw_option *const *options
     return orw_config_create(&program->config, all);
 }
 
-static orw_status configure(orw_program *program, const arguments *found, const orw_option *const *options) {
+static bool is_dry_run(const arguments *found) {
+    return found->plan || found->list || found->cost || found->complete;
+}
+
+static orw_status configure(orw_program *program, arguments *found, const orw_option *const *options) {
     if (!*found->output) return orw_error(ORW_ERR_INPUT, "--out: found '', expected a directory");
     if (found->run && !*found->run) return orw_error(ORW_ERR_INPUT, "--run: found '', expected a group or a run");
     ORW_CALL(declare(program, options));
     orw_config *config = program->config;
+    found->context.common = config;
+    orw_config_attach(config, &found->context);
+    orw_program_set_mode(program, is_dry_run(found) ? ORW_MODE_INSPECT : ORW_MODE_RUN);
     orw_config_set_alias(config, orw_groups_alias, NULL);
     ORW_CALL(orw_program_check_stages(program));
     if (found->config_path) ORW_CALL(orw_config_read(config, found->config_path));
@@ -187,11 +197,17 @@ static bool only_prints(const arguments *found) {
 static orw_status print(const orw_program *program, const arguments *found, const char *title) {
     if (found->identities) return orw_program_print_identities(program);
     if (found->runs) ORW_CALL(orw_selection_check(program->config, true));
-    if (found->runs) return orw_selection_print(program->config, found->config_path);
+    if (found->runs) return orw_print_runs(program->config, found->config_path);
     if (found->help) print_help(program, title);
     if (found->markdown) orw_config_print_markdown(program->config, stdout);
     if (found->print_config) orw_config_print_ini(program->config, stdout);
     return ORW_OK;
+}
+
+static orw_status print_table(orw_program *program, const arguments *found, orw_program_body body) {
+    orw_log_set(ORW_QUIET);
+    if (found->plan) return orw_print_plan(program, body, found->config_path, found->cost);
+    return found->cost ? orw_print_cost(program, body) : orw_print_list(program, body);
 }
 
 static orw_status work(orw_program *program, const arguments *found, orw_program_body body) {
@@ -206,9 +222,7 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_program_take_output(program) : ORW_OK));
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
-    orw_common = program->config;
-    if (found->cost) return orw_cost_print(program, body, orw_selection_work);
-    if (found->list) return orw_selection_list(program, body);
+    if (found->plan || found->cost || found->list) return print_table(program, found, body);
     ORW_CALL(orw_selection_work(program, body));
     const bool one_of_many = program->shared && !program->stage; /* whoever called them all says so */
     const char *part = program->stage ? program->stage : found->run;
@@ -237,7 +251,6 @@ static int end(orw_program *program, orw_status status) {
         orw_warn("%s: %d of the results there were made by other code", program->output, program->by_other_code);
     orw_program_release(program);
     orw_dictionary_destroy(&program->about);
-    orw_common = NULL;
     orw_config_destroy(&program->config);
     const int exit_status = orw_comm_end(&program->comm, program->incomplete ? ORW_OK : status);
     if (exit_status != 0) return exit_status;
@@ -245,16 +258,16 @@ static int end(orw_program *program, orw_status status) {
     return program->checks_failed ? ORW_EXIT_CHECK : 0;
 }
 
-int orw_program_main(int argc, char **argv, const char *name, const char *title, const orw_option *const *options,
-                     const char *const *stages, orw_program_body body) {
+int orw_driver_main(int argc, char **argv, const char *name, const char *title, const orw_option *const *options,
+                    const char *const *stages, orw_program_body body) {
     arguments found = {.program = {.name = name, .stages = stages, .lock = -1}, .output = "results"};
     orw_program *program = &found.program;
     if (argc > 1 && strcmp(argv[1], "--version") == 0) {
         if (orw_comm_is_first()) printf("%s %s\n", name, orw_version());
-        return orw_output_close(0);
+        return 0;
     }
     orw_status status = read_arguments(argc, argv, &found);
-    const orw_status begun = begin(program, only_prints(&found) || program->only_looks, argc, argv);
+    const orw_status begun = begin(program, only_prints(&found) || is_dry_run(&found), argc, argv);
     if (begun != ORW_OK) {
         free(found.sets);
         return orw_comm_end(&program->comm, begun);
@@ -262,5 +275,10 @@ int orw_program_main(int argc, char **argv, const char *name, const char *title,
     if (status == ORW_OK) status = configure(program, &found, options);
     if (status == ORW_OK) status = only_prints(&found) ? print(program, &found, title) : work(program, &found, body);
     free(found.sets);
-    return orw_output_close(end(program, status));
+    return end(program, status);
+}
+
+int orw_program_main(int argc, char **argv, const char *name, const char *title, const orw_option *const *options,
+                     const char *const *stages, orw_program_body body) {
+    return orw_output_close(orw_driver_main(argc, argv, name, title, options, stages, body));
 }

@@ -133,8 +133,8 @@ orw_status orw_program_seek_interrupted(orw_program *program) {
 
 orw_status orw_program_look_ahead(orw_program *program, orw_status (*runs)(void *context), void *context) {
     if (!orw_program_wants_rewards(program) || program->only_looks) return ORW_OK; /* others may make the runs */
-    program->looks_ahead = true;
+    orw_program_set_mode(program, ORW_MODE_VALIDATE);
     orw_status status = runs(context);
-    program->looks_ahead = false;
+    orw_program_set_mode(program, ORW_MODE_RUN);
     return status;
 }

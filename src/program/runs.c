@@ -2,6 +2,7 @@
 #include <stdlib.h>
 
 #include "frame.h"
+#include "orw/private/ranks.h"
 
 /* `row`: the reference's evaluation, where it is this that is made; NULL: a run.
  */
@@ -67,11 +68,21 @@ orw_status orw_run_foresee(orw_program *program, const orw_variant *variant, con
     return orw_program_foresee(program, sub, stages, parents, config);
 }
 
+/* The size of a piece, and so the number of useful ranks, depends on the model. */
+static void plan_ranks(const orw_variant *variant, const orw_network *network) {
+    orw_job *job = orw_job_of(variant);
+    int height, width, channels;
+    if (!job) return;
+    orw_network_shape(network, &height, &width, &channels);
+    job->ranks = orw_useful_ranks(variant->config, (size_t)height * (size_t)width * (size_t)channels);
+}
+
 orw_status orw_run_one(const orw_run_frame *frame, const orw_variant *variant, const char *stages) {
     ORW_LOCAL(orw_method_clear) orw_method method = {0};
     const char *sub = ORW_FORMAT("runs/%s", variant->name);
     if (frame->program->looks_ahead)
         return orw_run_foresee(frame->program, variant, sub, stages, frame->parents, frame->setup.conditions.count);
+    plan_ranks(variant, frame->setup.network);
     ORW_CALL(orw_method_of_run(variant->config, &method));
     return run_at(frame, variant, sub, stages, variant->config, &method, NULL);
 }

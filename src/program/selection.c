@@ -1,8 +1,8 @@
-/* selection.c - the runs of all groups together: checked, chosen by --run, printed, listed, and handed to the driver.
- */
+/* selection.c - the runs of all groups together: checked, chosen by --run, and handed to the driver. */
 #include <stdlib.h>
 
 #include "frame.h"
+#include "orw/private/pool.h"
 
 /* ---------------------------------------------------------------- checks ---------------------------------------- */
 
@@ -105,21 +105,42 @@ orw_status orw_selection_check(const orw_config *config, bool needs_runs) {
 
 /* ---------------------------------------------------------------- made ------------------------------------------ */
 
-/* While --list lets the driver look at its results: the folders of the runs that are complete. It stands here because
- * the layout of orw_program is fixed. */
-static orw_dictionary *complete;
-
 typedef struct sweeping {
     orw_program *program;
     orw_variant_body body;
     void *context;
 } sweeping;
 
-/* While runs are listed, what is not complete ends nothing. */
-static orw_status pass_incomplete(orw_program *program, orw_status status) {
-    if (!complete || !program->incomplete) return status;
-    program->incomplete = false;
+/* For the planner, a result that is not complete is a finding and no error. */
+static orw_status inspect_run(const sweeping *now, const orw_variant *variant, orw_job *job) {
+    const orw_status status = now->body(now->context, variant);
+    if (status == ORW_OK) job->state = ORW_JOB_COMPLETE;
+    if (!now->program->incomplete) return status;
+    now->program->incomplete = false;
     return ORW_OK;
+}
+
+static orw_status call_driver(orw_program *program, orw_program_body body) {
+    const orw_context *context = orw_context_of(program->config);
+    const orw_status status = body(program);
+    if (!context->table || !program->incomplete) return status;
+    program->incomplete = false;
+    if (context->mode != ORW_MODE_INSPECT) return status;
+    context->table->jobs[0].state = ORW_JOB_MISSING;
+    return ORW_OK;
+}
+
+static orw_status estimate_run(const sweeping *now, const orw_variant *variant, orw_job *job) {
+    orw_estimator *estimator = orw_context_of(variant->config)->estimator;
+    orw_cost *models = estimator->cost;
+    if (estimator->loading == 0) estimator->loading = orw_cpu_seconds() - estimator->started - estimator->timed;
+    estimator->shared_bytes = (double)orw_shareable_bytes;
+    estimator->cost = &job->cost;
+    const orw_status status = now->body(now->context, variant);
+    estimator->cost = models;
+    job->cost.node_bytes += estimator->shared_bytes;
+    job->estimated = true;
+    return status;
 }
 
 /* Runs on another basis have their turn with it. */
@@ -128,14 +149,15 @@ static orw_status hand_over(void *context, const orw_member *run) {
     orw_program *program = now->program;
     if (strcmp(REFERENCE_NAME(run->variant.config), REFERENCE_NAME(program->config)) != 0) return ORW_OK;
     ORW_CALL(orw_program_go_on(program));
-    if (orw_costing) return orw_cost_of_run(run, now->body, now->context);
+    const orw_mode mode = orw_mode_of(program->config);
+    orw_job *job = orw_job_of(&run->variant);
+    if (job) return (mode == ORW_MODE_ESTIMATE ? estimate_run : inspect_run)(now, &run->variant, job);
     const orw_status status = now->body(now->context, &run->variant);
-    if (!complete) return program->looks_ahead && !orw_is_method(run->group) ? orw_blame(run->origin, status) : status;
-    return status == ORW_OK ? orw_dictionary_set(complete, run->variant.name, "yes") : pass_incomplete(program, status);
+    return mode == ORW_MODE_VALIDATE && !orw_is_method(run->group) ? orw_blame(run->origin, status) : status;
 }
 
 orw_status orw_program_sweep(orw_program *program, orw_variant_body body, void *context) {
-    return orw_groups_chosen(orw_common ? orw_common : program->config, hand_over, &(sweeping){program, body, context});
+    return orw_groups_chosen(orw_common_config(program->config), hand_over, &(sweeping){program, body, context});
 }
 
 /* The driver at work on each basis in turn. */
@@ -156,10 +178,10 @@ static orw_status work_on(const orw_variant *variant, orw_program *program, orw_
     ORW_CALL(orw_dictionary_add(about, program->about));
     program->config = config;
     program->about = about;
-    const orw_status status = body(program);
+    const orw_status status = call_driver(program, body);
     program->config = before.config;
     program->about = before.about;
-    return pass_incomplete(program, status);
+    return status;
 }
 
 static orw_status visit(void *context, const orw_member *run) {
@@ -174,7 +196,7 @@ static orw_status visit(void *context, const orw_member *run) {
 
 static orw_status go_round(orw_program *program, orw_program_body body, orw_dictionary *seen) {
     orw_dictionary_clear(seen);
-    return orw_groups_chosen(orw_common, visit, &(tour){program, body, seen});
+    return orw_groups_chosen(program->config, visit, &(tour){program, body, seen});
 }
 
 orw_status orw_selection_work(orw_program *program, orw_program_body body) {
@@ -182,79 +204,10 @@ orw_status orw_selection_work(orw_program *program, orw_program_body body) {
     const int last_stage = program->last_stage;
     ORW_CALL(orw_dictionary_create(&seen));
     ORW_CALL(go_round(program, NULL, seen));
-    if (orw_dictionary_size(seen) == (orw_dictionary_get(seen, "base") ? 1 : 0)) return body(program);
+    if (orw_dictionary_size(seen) == (orw_dictionary_get(seen, "base") ? 1 : 0)) return call_driver(program, body);
     /* First without any stage, where a driver only looks ahead: what the last basis refuses, it refuses now. */
     program->last_stage = -1;
     if (!program->only_looks) ORW_CALL(go_round(program, body, seen));
     program->last_stage = last_stage;
     return go_round(program, body, seen);
-}
-
-/* ---------------------------------------------------------------- printed --------------------------------------- */
-
-/* Scripts that are older than groups expect --set options, of sweep.* and of the profiles that come with the suite. */
-static orw_status print_options(void *shipped, const orw_member *run) {
-    const orw_config *own = run->variant.config;
-    if (!*(bool *)shipped && !run->translated) {
-        printf("--run %s/%s\n", run->group, run->name);
-        return ORW_OK;
-    }
-    if (strcmp(run->group, orw_config_raw(own, "run.method")) == 0 && !begins_with(run->name, run->group))
-        printf("--set sweep.%s=%s ", run->group, orw_config_raw(own, "run.alpha"));
-    printf("--set sweep.seeds=%s --set run.only=%s/%s\n", orw_config_raw(own, "run.seed"), run->group, run->name);
-    return ORW_OK;
-}
-
-orw_status orw_selection_print(const orw_config *config, const char *path) {
-    char file[ORW_PATH], home[ORW_PATH + 16];
-    bool shipped = path && realpath(path, file) && realpath(orw_source_directory(), home) &&
-                   begins_with(file, strcat(home, "/experiments/"));
-    return orw_groups_chosen(config, print_options, &shipped);
-}
-
-typedef struct table {
-    const orw_program *program;
-    int widths[3];
-    bool has_results;
-} table;
-
-static orw_status measure_row(void *context, const orw_member *run) {
-    table *of = context;
-    const char *const cells[] = {run->group, run->name, run->variant.name};
-    for (int i = 0; i < 3; i++)
-        if ((int)strlen(cells[i]) > of->widths[i]) of->widths[i] = (int)strlen(cells[i]);
-    of->has_results |= orw_run_has(of->program, run->variant.name, "policy.h5");
-    return ORW_OK;
-}
-
-static void print_cells(const int *widths, const char *const *cells) {
-    printf("%-*s  %-*s  %-11s  %-*s  %s\n", widths[0], cells[0], widths[1], cells[1], cells[2], widths[2], cells[3],
-           cells[4]);
-}
-
-static orw_status print_row(void *context, const orw_member *run) {
-    const table *of = context;
-    const char *folder = run->variant.name;
-    const char *state = orw_dictionary_get(complete, folder)            ? "complete"
-                        : orw_run_has(of->program, folder, "policy.h5") ? "stale"
-                        : orw_run_is_interrupted(of->program, folder)   ? "interrupted"
-                                                                        : "missing";
-    print_cells(of->widths, (const char *[]){run->group, run->name, state, folder, run->keys});
-    return ORW_OK;
-}
-
-/* Only the driver knows whether a run's data and models are those asked for: it looks as for --complete. */
-orw_status orw_selection_list(orw_program *program, orw_program_body body) {
-    table all = {program, {5, 4, 6}, false};
-    ORW_CALL(orw_groups_chosen(program->config, measure_row, &all));
-    ORW_CALL(orw_dictionary_create(&complete));
-    orw_log_set(ORW_QUIET);
-    orw_status status = all.has_results ? orw_selection_work(program, body) : ORW_OK;
-    if (status == ORW_OK || program->incomplete) {
-        print_cells(all.widths, (const char *[]){"group", "name", "state", "folder", "method and keys"});
-        status = orw_groups_chosen(program->config, print_row, &all);
-    }
-    program->incomplete = false;
-    orw_dictionary_destroy(&complete);
-    return status;
 }

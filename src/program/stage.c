@@ -1,6 +1,18 @@
 /* stage.c - how far a program is to go, whether it may go on, and what a later stage would refuse. */
 #include "frame.h"
 
+void orw_program_set_mode(orw_program *program, orw_mode mode) {
+    orw_context *context = orw_context_of(program->config);
+    if (context) context->mode = mode;
+    program->only_looks = mode == ORW_MODE_INSPECT || mode == ORW_MODE_ESTIMATE;
+    program->looks_ahead = mode == ORW_MODE_VALIDATE;
+}
+
+orw_job *orw_job_of(const orw_variant *variant) {
+    const orw_context *context = orw_context_of(variant->config);
+    return context ? orw_job_table_find(context->table, variant->name) : NULL;
+}
+
 /* In their order, from 0; -1: it is none. NULL, like "all", lies behind the last. */
 static int stage_number(const char *stage) {
     return stage ? orw_choice_of("autoencoder|base|rewards|finetune|all", stage, strlen(stage)) : stage_number("all");

@@ -1,0 +1,28 @@
+/* context.h - the state of one experiment that the public structures have no room for. It is attached to the
+ * experiment's configuration, and every configuration that is derived from it shares it. Not collective. */
+#ifndef ORW_PRIVATE_CONTEXT_H
+#define ORW_PRIVATE_CONTEXT_H
+
+#include "orw/base.h"
+
+/* What a pass through a driver does. Only the first one writes results. */
+typedef enum orw_mode {
+    ORW_MODE_RUN,
+    ORW_MODE_VALIDATE, /* refuses the settings that training would refuse later */
+    ORW_MODE_INSPECT,  /* finds out which results are complete */
+    ORW_MODE_ESTIMATE  /* times a few samples of each step; models that would be trained keep their initial values */
+} orw_mode;
+
+typedef struct orw_context {
+    orw_mode mode;                   /* set by orw_program_set_mode */
+    const orw_config *common;        /* the configuration without the keys that groups set */
+    struct orw_job_table *table;     /* receives what inspecting and estimating find; may be NULL */
+    struct orw_estimator *estimator; /* in ORW_MODE_ESTIMATE */
+} orw_context;
+
+/* The context is borrowed, and must outlive the use of all configurations that share it. */
+void orw_config_attach(orw_config *config, orw_context *context);
+orw_context *orw_context_of(const orw_config *config); /* NULL: it has none */
+orw_mode orw_mode_of(const orw_config *config);        /* ORW_MODE_RUN without a context */
+
+#endif

@@ -1,0 +1,199 @@
+/* planner.c - fills the table of jobs. The configuration gives its rows. Only the driver knows data and models, so
+ * states and costs come from a pass through it in ORW_MODE_INSPECT or ORW_MODE_ESTIMATE. */
+#include <fcntl.h>
+#include <malloc.h>
+#include <stdlib.h>
+#include <unistd.h>
+
+#include "frame.h"
+#include "orw/private/ranks.h"
+
+/* ---------------------------------------------------------------- rows ------------------------------------------ */
+
+typedef struct planning {
+    const orw_program *program;
+    orw_job_table *table;
+    bool shipped; /* the configuration is one of the profiles */
+} planning;
+
+static bool is_shipped(const char *path) {
+    char file[ORW_PATH], home[ORW_PATH + 16];
+    return path && realpath(path, file) && realpath(orw_source_directory(), home) &&
+           begins_with(file, strcat(home, "/experiments/"));
+}
+
+static bool has_groups(const orw_program *program) {
+    return orw_config_has(program->config, "sweep.seeds");
+}
+
+/* Scripts that are older than groups expect --set options, of sweep.* and of the profiles that come with the suite. */
+static void write_options(const orw_member *run, bool shipped, char *text, size_t capacity) {
+    const orw_config *own = run->variant.config;
+    if (!shipped && !run->translated) {
+        orw_append(text, capacity, "--run %s", run->path);
+        return;
+    }
+    if (strcmp(run->group, orw_config_raw(own, "run.method")) == 0 && !begins_with(run->name, run->group))
+        orw_append(text, capacity, "--set sweep.%s=%s ", run->group, orw_config_raw(own, "run.alpha"));
+    orw_append(text, capacity, "--set sweep.seeds=%s --set run.only=%s", orw_config_raw(own, "run.seed"), run->path);
+}
+
+static orw_status add_job(orw_job_table *table, const char *name, const orw_config *config, orw_job **job) {
+    ORW_CALL(orw_job_table_add(table, job));
+    snprintf((*job)->name, sizeof(*job)->name, "%s", name);
+    (*job)->shards = orw_config_has(config, "parallel.shards") ? orw_config_int(config, "parallel.shards") : 1;
+    (*job)->ranks = orw_config_has(config, "finetune.batch") ? orw_useful_ranks(config, 0) : (*job)->shards;
+    return ORW_OK;
+}
+
+/* A finished run counts as stale until the driver has found its identity to be the one that is asked for. */
+static orw_status add_run(void *context, const orw_member *run) {
+    const planning *self = context;
+    orw_job *job = NULL;
+    orw_downloads_add(run->variant.config, &self->table->jobs[0]);
+    if (!orw_program_stage(self->program, "finetune")) return ORW_OK;
+    ORW_CALL(add_job(self->table, run->path, run->variant.config, &job));
+    snprintf(job->folder, sizeof job->folder, "%s", run->variant.name);
+    snprintf(job->reference, sizeof job->reference, "%s", REFERENCE_NAME(run->variant.config));
+    snprintf(job->keys, sizeof job->keys, "%s", run->keys);
+    write_options(run, self->shipped, job->options, sizeof job->options);
+    orw_downloads_add(run->variant.config, job);
+    if (orw_run_has(self->program, job->folder, "policy.h5")) job->state = ORW_JOB_STALE;
+    if (orw_run_is_interrupted(self->program, job->folder)) job->state = ORW_JOB_INTERRUPTED;
+    return ORW_OK;
+}
+
+/* The keys that only say which runs there are do not count, so that a sweep can grow. */
+static uint64_t digest_settings(const orw_config *config) {
+    const orw_option *option;
+    uint64_t digest = 0;
+    for (int i = 0; (option = orw_config_option_at(config, i)); i++) {
+        const char *value = orw_config_raw(config, option->key);
+        if (orw_choice_of("run|sweep|also|variants", option->key, strcspn(option->key, ".")) < 0)
+            digest = orw_digest(value, strlen(value) + 1, digest);
+    }
+    return digest;
+}
+
+static orw_status add_jobs(const orw_program *program, const char *path, orw_job_table *table) {
+    orw_job *first = NULL;
+    snprintf(table->experiment, sizeof table->experiment, "%s", orw_own_name(program));
+    table->settings = digest_settings(program->config);
+    ORW_CALL(add_job(table, has_groups(program) ? "models" : "all", program->config, &first));
+    if (has_groups(program))
+        snprintf(first->options, sizeof first->options, "--stage %s",
+                 orw_program_stage(program, "rewards") ? "rewards" : program->stage);
+    ORW_CALL(orw_groups_chosen(program->config, add_run, &(planning){program, table, is_shipped(path)}));
+    if (table->count == 1) orw_downloads_add(program->config, &table->jobs[0]);
+    return ORW_OK;
+}
+
+/* ---------------------------------------------------------------- passes through the driver --------------------- */
+
+/* What a driver prints would end up in the table. Returns the descriptor to restore, or -1. */
+static int mute_stdout(void) {
+    fflush(stdout);
+    const int saved = dup(STDOUT_FILENO), null = saved < 0 ? -1 : open("/dev/null", O_WRONLY);
+    if (null >= 0) dup2(null, STDOUT_FILENO), close(null);
+    return saved;
+}
+
+static void restore_stdout(int saved) {
+    fflush(stdout);
+    if (saved >= 0) dup2(saved, STDOUT_FILENO), close(saved);
+}
+
+/* A pass has its own communicator, which takes the weights that were loaded through it along when it ends. */
+static orw_status dry_run(orw_program *program, orw_program_body body, orw_mode mode, orw_job_table *table) {
+    orw_context *context = orw_context_of(program->config);
+    orw_comm *outer = program->comm, *own = NULL;
+    ORW_CALL(orw_comm_alone(&own));
+    const int saved = mute_stdout();
+    orw_program_set_mode(program, mode);
+    program->comm = own;
+    context->table = table;
+    const orw_status status = orw_selection_work(program, body);
+    context->table = NULL;
+    program->comm = outer;
+    restore_stdout(saved);
+    orw_comm_end(&own, ORW_OK);
+    return status;
+}
+
+static orw_status inspect(orw_program *program, orw_program_body body, orw_job_table *table) {
+    table->jobs[0].state = ORW_JOB_COMPLETE; /* until the driver misses something outside a run */
+    const orw_status status = dry_run(program, body, ORW_MODE_INSPECT, table);
+    if (status != ORW_OK) table->jobs[0].state = ORW_JOB_MISSING;
+    return status;
+}
+
+static orw_status estimate(orw_program *program, orw_program_body body, orw_job_table *table) {
+    orw_context *context = orw_context_of(program->config);
+    orw_estimator estimator = {.cost = &table->jobs[0].cost, .started = orw_cpu_seconds()};
+#ifdef __GLIBC__
+    malloc_trim(0); /* what an earlier pass has freed would count as resident memory */
+#endif
+    context->estimator = &estimator;
+    table->jobs[0].estimated = true;
+    const orw_status status = dry_run(program, body, ORW_MODE_ESTIMATE, table);
+    context->estimator = NULL;
+    for (int i = 0; i < table->count; i++) {
+        table->jobs[i].cost.repeated += estimator.loading;
+        table->jobs[i].estimated &= status == ORW_OK;
+    }
+    table->jobs[0].cost.node_bytes += estimator.shared_bytes;
+    orw_dictionary_destroy(&estimator.timings);
+    return status;
+}
+
+/* ---------------------------------------------------------------- what is printed ------------------------------- */
+
+static int count_in_state(const orw_job_table *table, orw_job_state state) {
+    int count = 0;
+    for (int i = 0; i < table->count; i++) count += table->jobs[i].state == state;
+    return count;
+}
+
+/* The table is of use without downloads and without an estimate, so neither is an error. */
+orw_status orw_print_plan(orw_program *program, orw_program_body body, const char *path, bool with_cost) {
+    ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
+    ORW_CALL(add_jobs(program, path, &table));
+    orw_status status = with_cost || orw_file_exists(program->output) ? inspect(program, body, &table) : ORW_OK;
+    if (status != ORW_ERR_INPUT || !*table.jobs[0].missing) ORW_CALL(status);
+    if (status == ORW_OK && with_cost && has_groups(program) && count_in_state(&table, ORW_JOB_COMPLETE) < table.count)
+        status = estimate(program, body, &table);
+    if (status == ORW_STOPPED) return status;
+    if (status != ORW_OK) orw_warn("the plan lacks %s: %s", with_cost ? "costs" : "states", orw_error_text());
+    orw_job_table_print(&table, with_cost);
+    return ORW_OK;
+}
+
+orw_status orw_print_list(orw_program *program, orw_program_body body) {
+    ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
+    ORW_CALL(add_jobs(program, NULL, &table));
+    if (count_in_state(&table, ORW_JOB_STALE)) ORW_CALL(inspect(program, body, &table));
+    orw_job_table_print_list(&table);
+    return ORW_OK;
+}
+
+orw_status orw_print_cost(orw_program *program, orw_program_body body) {
+    ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
+    if (!has_groups(program))
+        return orw_error(ORW_ERR_INPUT, "--cost: %s has no groups of runs; experiments/profiles.tsv has its cost",
+                         program->name);
+    ORW_CALL(add_jobs(program, NULL, &table));
+    ORW_CALL(estimate(program, body, &table));
+    orw_job_table_print_cost(&table);
+    return ORW_OK;
+}
+
+static orw_status print_options(void *shipped, const orw_member *run) {
+    char options[sizeof((orw_job *)0)->options] = "";
+    write_options(run, *(bool *)shipped, options, sizeof options);
+    puts(options);
+    return ORW_OK;
+}
+
+orw_status orw_print_runs(const orw_config *config, const char *path) {
+    return orw_groups_chosen(config, print_options, &(bool){is_shipped(path)});
+}
