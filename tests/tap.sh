@@ -14,6 +14,7 @@
 #   skip_all REASON                  none can: ends the script
 #   needs PROGRAM...                 the same unless all of them are installed
 #   has_python MODULE...             does python3 import them? That of scripts/dev/python.sh is put first on the PATH
+#   svg_only                         from here on gnuplot lacks cairo, which saves the time of PNG and PDF
 #   done_testing                     at the end
 
 if [ -f tests/tap.sh ]; then # what a test writes would be taken for the source
@@ -102,6 +103,17 @@ needs() {
 has_python() {
     PATH=${ORW_VENV:-$ORW_ROOT/build/python}/bin:$PATH
     python3 -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' "$@" 2> /dev/null
+}
+
+svg_only() {
+    mkdir -p tap.tools
+    cat > tap.tools/gnuplot << END
+#!/bin/sh
+case \$3 in *format=?png* | *format=?pdf*) echo "unknown or ambiguous terminal type" >&2 && exit 1 ;; esac
+exec "$(command -v gnuplot)" "\$@"
+END
+    chmod +x tap.tools/gnuplot
+    PATH=$PWD/tap.tools:$PATH
 }
 
 done_testing() {

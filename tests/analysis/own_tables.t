@@ -2,6 +2,7 @@
 # own_tables.t - checks and figures in tables beside a user's configuration.
 . "$ORW_ROOT/tests/tap.sh"
 needs gnuplot
+svg_only
 export ORW="$BUILD/bin/orw"
 cat > my.conf << END
 inherit = $ORW_ROOT/experiments/finetune/smoke.conf

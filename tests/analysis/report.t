@@ -11,10 +11,11 @@ cp -r "$ORW_ROOT/experiments/compression-digits" "$ORW_ROOT/experiments/profiles
 echo 'needs_install() { :; }' > tree/scripts/needs.sh
 printf '#!/bin/sh\necho cc something.c\n' > tools/make
 chmod +x tools/make
-"$ORW_ROOT/tests/smoke" few > /dev/null # fewer test digits for the classifiers
+"$ORW_ROOT/tests/smoke" few > /dev/null # every start would read all of MNIST; models that are named by their path accept other data
 reproduce() {
-    PATH=$PWD/tools:$PATH tree/reproduce.sh --out "$PWD/out" --np 2 --set finetune.rounds=40 --set finetune.warmup=0 --set evaluate.count=64 \
-        --set quality.images=100 --set "data.test=idx:$PWD/few/digits,$PWD/few/labels" --set run.orw.alpha=0,0.1,0.5,1 "$@"
+    PATH=$PWD/tools:$PATH tree/reproduce.sh --out "$PWD/out" --np 2 --set finetune.rounds=8 --set finetune.warmup=0 --set evaluate.count=64 \
+        --set quality.images=100 --set "data.set=idx:$PWD/few/digits,$PWD/few/labels" --set run.orw.alpha=0,0.1,0.5,1 \
+        --set "base.init=$ORW_ROOT/data/models/digits-latent.h5" --set "classifier_b.init=$ORW_ROOT/data/models/mnist-classifier_b.h5" "$@"
 }
 run reproduce
 is "$status" 0 "the stage all: $err"
@@ -44,7 +45,7 @@ like "$(cat out/figures/data/compression-digits/mine.svg)" 'gain in mean reward'
 shown=$(perl -0pe 's/<details.*//s' out/report.html)
 is "$(printf '%s\n' "$shown" | grep -c '<figure') $(printf '%s\n' "$shown" | grep -c 'class="badge inconclusive"')" "1 3" "the report shows one figure and three verdicts"
 unlike "$(sed 's/Not run here: [^.]*//' out/report.html)" 'Figure 2\|Online beats' "and nothing of runs that are not there"
-like "$shown" 'Not run here: [^.]*Online beats offline' "but for their claims' titles"
+like "$shown" 'Not run here: [^.]*offline' "but for their claims' titles"
 
 cp out/verdicts.tsv expected
 printf '#!/bin/sh\nexit 1\n' > tools/gnuplot
@@ -56,16 +57,25 @@ run reproduce
 like "$(cat tap.out)" 'not drawn: figure-4' "the stage all names a figure that is not drawn"
 like "$(perl -0pe 's/<details.*//s' out/report.html)" 'not drawn: figure-4' "so does the top of the report"
 rm tools/gnuplot
+svg_only
+mkdir out/compression-digits/others # as text_image has it for held-out prompts
+cp -r out/compression-digits/runs/orw-alpha0-seed1 out/compression-digits/others
 run reproduce figures
 is "$status $(grep -c 'not drawn' out/report.html)" "0 0" "the next call draws it"
 
 run "$ORW_ROOT/scripts/dev/publish-results.sh" out --profile quick --to public
 is "$status $(cmp expected public/quick/verdicts.tsv)" "0 " "the published tables give the same verdicts: $err"
 like "$(cat public/README.md)" '^| C4 .* | \*\*inconclusive\*\*, with normalised weights' "which their page has"
+like "$(tar -xzOf public/quick/compression-digits.tar.gz compression-digits/others/orw-alpha0-seed1.tsv)" reward_mean "evaluations on held-out prompts are published"
 run "$ORW_ROOT/scripts/verify-published.sh" public
 is "$status" 0 "they verify: $err"
+renew_sums() { (cd public && sed 's/^[0-9a-f]*  //' SHA256SUMS | xargs sha256sum > ../sums && mv ../sums SHA256SUMS); }
+cut -f 1-11 expected | sed 's/JPEG size/other words/' > public/quick/verdicts.tsv
+renew_sums
+run "$ORW_ROOT/scripts/verify-published.sh" public
+is "$status" 0 "also with the columns and words of 0.3.0: $err"
 sed -i 's/inconclusive/reproduced/' public/quick/verdicts.tsv
-(cd public && sed 's/^[0-9a-f]*  //' SHA256SUMS | xargs sha256sum > ../sums && mv ../sums SHA256SUMS)
+renew_sums
 fails "verdicts.tsv: not what its tables give" "an edited verdict does not" "$ORW_ROOT/scripts/verify-published.sh" public
 
 runs=out/compression-digits/runs

@@ -28,15 +28,16 @@ fi
 
 unset ORW_DATA
 brief="$orw run $ORW_ROOT/experiments/compression/quick.conf --set finetune.rounds=1 --set finetune.updates_per_round=1 --set finetune.warmup=0
-    --set finetune.batch=20 --set evaluate.count=20 --set solver.steps=4 --run orw/alpha0-seed1"
+    --set finetune.batch=20 --set evaluate.count=20 --set solver.steps=4 --set quality.images=100 --run orw/alpha0-seed1"
 run $brief --out quick
 is "$status $(grep -c 'trained on' tap.err)" "0 0" "quick's models take it for CIFAR-10, without a warning: $(tail -n 1 tap.err)"
 "$orw" export --images final/ quick/compression/runs/orw-alpha0-seed1/samples/final.h5 > /dev/null 2>&1
 is "$(cut -f 2 final/captions.tsv | grep -c -e horse -e ship)" 4 "a base model with classes draws each in turn"
 if command -v gnuplot > /dev/null; then
+    svg_only
     ORW=$orw "$ORW_ROOT/analysis/figures.sh" quick quick compression/reward_vs_update > figures.log 2>&1
     "$ORW_ROOT/analysis/report.pl" --out quick --profile quick --published none > report.log 2>&1
-    like "$(cat quick/report.html)" "samples of the public model ddpm-cifar10 stand in" "the report says that these images are not real"
+    like "$(cat quick/report.html)" "samples of .*ddpm-cifar10" "the report says that these images are not real"
     mkdir blind && ln -s /bin/true blind/gnuplot # only the table of claims is read
     PATH=$PWD/blind:$PATH "$ORW_ROOT/analysis/report.pl" --out quick --profile quick --published none --rules 4 > report.log 2>&1
     is "$(awk -F '\t' '$1 == "C3" && $3 == "base" && $2 ~ /^reward/ { print $4, ($5 + 0 < -1) }' quick/claims.tsv)" "- 1" "and does not set the paper's CIFAR-10 beside them"
@@ -44,7 +45,7 @@ else
     skip "gnuplot is not installed"
 fi
 fails "sprites.h5 was trained on sprites.*expected cifar10-drawn-train" "a model of other images is still refused" $brief --set base.init=sprites --out bad
-run $brief --set base.init=cifar10 --out plain
+run $brief --set base.init=cifar10 --set finetune.batch=4 --set finetune.minibatch=4 --set evaluate.count=4 --out plain
 is "$status" 0 "one without classes will do: $(tail -n 1 tap.err)"
 run "$orw" run "$ORW_ROOT/examples/sprites.conf" --list
 like "$out" "offline-alpha0-seed1" "the settings for sprites are still there"

@@ -12,6 +12,7 @@ rm -r mine/target_image/runs/orw-alpha0-seed1
 "$beside" standard/target_image mine > /dev/null
 
 if command -v gnuplot > /dev/null; then
+    svg_only
     ORW=$BUILD/bin/orw "$ORW_ROOT/analysis/figures.sh" mine standard target_image/grid-alpha0 > figures.log 2>&1
     is "$(sort mine/figures/data/target_image/runs.tsv)" "$(tar -xzOf "$published/target_image.tar.gz" target_image/runs.tsv | sort)" "they are listed as they were"
     mkdir sheets && "$beside" plain/text_image sheets > /dev/null

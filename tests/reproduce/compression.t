@@ -110,6 +110,7 @@ is "$(awk -F "$tab" '!/^#/ && $9 != "-" { print $9 }' two/claims.tsv | sort -u)"
 
 # Figures, with a tool that prints fixed tables.
 command -v gnuplot > /dev/null || { skip "gnuplot is not installed"; done_testing; }
+svg_only
 for run in base orw-alpha0-seed1 orw-alpha0.3-seed1 offline-alpha0-seed1; do
     stub_run "drawn/compression/runs/$run"
     touch "drawn/compression/runs/$run/samples/final.h5"
