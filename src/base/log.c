@@ -1,5 +1,6 @@
 /* log.c - what the program says while it runs: lines, warnings and progress, all on stderr, from one rank. */
 #include "orw/base.h"
+#include "orw/private/relay.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -60,6 +61,11 @@ void orw_log(const char *format, ...) {
     va_start(arguments, format);
     write_line("", format, arguments);
     va_end(arguments);
+}
+
+void orw_log_relay(const char *line) {
+    clear_line();
+    fprintf(stderr, "%s\n", line);
 }
 
 void orw_warn(const char *format, ...) {

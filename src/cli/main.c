@@ -78,8 +78,10 @@ static const command *find_command(const char *name) {
 
 static int run(int argc, char **argv) {
     const command *chosen = argc < 2 ? NULL : find_command(argv[1]);
-    /* A script must not inherit this CPU's choice of BLAS kernels: its jobs may run on other machines. */
-    orw_status status = chosen && chosen->run == orw_cli_script ? ORW_OK : orw_cpu_prepare(argc, argv);
+    /* A script or driver must not inherit this CPU's choice of BLAS kernels: its jobs may run on other machines. */
+    orw_status status = chosen && (chosen->run == orw_cli_script || chosen->run == orw_cli_experiment)
+                            ? ORW_OK
+                            : orw_cpu_prepare(argc, argv);
     if (status != ORW_OK) return orw_cli_status(status);
     if (argc < 2)
         return orw_cli_status(

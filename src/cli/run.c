@@ -12,20 +12,21 @@
 
 static const char usage[] =
     "usage: orw run CONFIG [OPTION...]\n\n"
-    "Runs the experiment that the file describes, on several ranks with mpirun -n N in front.\n\n"
+    "Runs the experiment that the file describes.\n\n"
+    "  --jobs N          use N cores of this machine (default: one, or the ranks of an mpirun in front)\n"
     "  --out DIR         results go to DIR/NAME, NAME being experiment.name (default: results)\n"
     "  --set KEY=VALUE   override a key; may be repeated\n"
     "  --control         add each run's control, the same fine-tuning without a reward\n"
     "  --list            print a table of the runs and their state, and stop\n"
+    "  --plan            print the jobs with their ranks and downloads, and stop; --cost adds an estimate\n"
     "  --run WHICH       only this group, GROUP, or run, GROUP/NAME\n\n"
     "`orw run CONFIG --help` prints all options and keys.\n";
 
 static const char *configuration_in(int argc, char **argv) {
-    static const char *const with_value[] = {"--set", "--out", "--stage", "--run"};
     for (int i = 1; i < argc; i++) {
         const char *word = argv[i];
         if (*word != '-') return orw_home_expand(word);
-        for (int k = 0; k < 4; k++) i += strcmp(word, with_value[k]) == 0;
+        i += orw_is_choice("--set|--out|--stage|--run|--jobs", word);
     }
     return NULL;
 }

@@ -17,6 +17,7 @@ struct orw_share {
     struct orw_share *next;
     MPI_Win window; /* MPI_WIN_NULL: memory of this process alone */
     void *own;
+    size_t bytes;
 };
 
 /* Where MPI libraries keep shared memory on Linux. A write into what is not there would end the program, and Open MPI
@@ -60,6 +61,7 @@ static void unshare(orw_comm *comm) {
             MPI_Win_unlock_all(share->window);
             MPI_Win_free(&share->window);
         }
+        orw_shareable_bytes -= share->bytes;
         free(share->own);
         free(share);
     }
@@ -71,7 +73,7 @@ orw_status orw_comm_share(orw_comm *comm, size_t bytes, size_t more, const char 
     struct orw_share *share = calloc(1, sizeof *share);
     *memory = NULL;
     ORW_CALL(orw_comm_agree(comm, share ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "out of memory")));
-    *share = (struct orw_share){.next = comm->shares, .window = MPI_WIN_NULL};
+    *share = (struct orw_share){.next = comm->shares, .window = MPI_WIN_NULL, .bytes = bytes};
     comm->shares = share;
     comm->unshare = unshare;
     orw_shareable_bytes += bytes;

@@ -3,6 +3,7 @@
  * The first ranks of the nodes form a ring of TCP connections that carry no data. The kernels keep them alive, so a
  * rank that computes, sleeps or is suspended is never missed, and any split of the nodes cuts the ring. */
 #include "watch.h"
+#include "orw/private/relay.h"
 
 #include <errno.h>
 #include <netdb.h>
@@ -20,7 +21,7 @@
 
 enum { PREVIOUS, NEXT, SIDES };
 enum { WAITING = 4 }; /* connections that may have come before they are answered */
-/* Seconds. The default is below the 25 of mpirun in scripts/attend.sh, so that all launchers end alike. */
+/* Seconds. The default is below the 25 of mpirun in program/launcher.c, so that all launchers end alike. */
 enum { TIMEOUT = 20, SHORTEST = 2, LONGEST = 30000, TO_CONNECT = 5 };
 
 /* How a node is called. The token tells its neighbour from whoever else finds the port. */
@@ -130,9 +131,9 @@ static void *watch_links(void *context) {
             char byte;
             if (!watch->polled[side].revents) continue;
             if (recv(watch->polled[side].fd, &byte, 1, MSG_DONTWAIT) < 0) {
-                /* jobs/common.sh looks for these words. Not stdio, which the other thread may have locked. */
-                dprintf(STDERR_FILENO, "orw: error: node lost: %s cannot reach %s (ORW_NODE_TIMEOUT = %d s)\n",
-                        watch->self.host, watch->neighbour[side].host, watch->seconds);
+                /* Not stdio, which the other thread may have locked. */
+                dprintf(STDERR_FILENO, ORW_NODE_LOST "%s cannot reach %s (ORW_NODE_TIMEOUT = %d s)\n", watch->self.host,
+                        watch->neighbour[side].host, watch->seconds);
                 _exit(ORW_EXIT_LOST);
             }
             /* The process there has ended, which its launcher sees. */

@@ -30,7 +30,9 @@ static bool opens_model(const orw_config *config, const char *key) {
     if (strcmp(key, "clip.model") == 0)
         return names_clip(text_of(config, "reward")) || names_clip(text_of(config, "evaluate.rewards")) ||
                orw_prompted_is_asked(config);
-    return ends_with(key, ".init") || orw_is_choice("pretrain.start|pretrain.teacher|pretrain.guide", key);
+    if (orw_is_choice("pretrain.start|pretrain.teacher|pretrain.guide", key))
+        return !orw_model_is_given(config, "base.init");
+    return ends_with(key, ".init");
 }
 
 void orw_downloads_add(const orw_config *config, orw_job *job) {

@@ -6,8 +6,9 @@
 
 #include "orw/local.h"
 
-#define COLUMNS "experiment\tstage\tjob\tstate\tafter\tranks\tshards\tdownloads\tmissing\treference\tsettings\toptions"
-enum { EXPERIMENT = 0, JOB = 2, STATE = 3, RANKS = 5, OPTIONS = 11, COLUMN_COUNT };
+#define COLUMNS                                                                                                        \
+    "experiment\tstage\tjob\tstate\tafter\tranks\tshards\tdownloads\tmissing\treference\tsettings\toptions\tdriver"
+enum { EXPERIMENT = 0, JOB = 2, STATE = 3, RANKS = 5, OPTIONS = 11, COLUMNS_READ };
 #define COST_COLUMNS                                                                                                   \
     "core_seconds\tseconds_on_each_rank\tlongest_piece\tlongest_update\tMiB_per_rank\tscores_not_counted\t"            \
     "MiB_per_node"
@@ -47,10 +48,10 @@ void orw_job_table_print(const orw_job_table *table, bool with_cost) {
     printf("# " COLUMNS "%s\n", with_cost ? "\t" COST_COLUMNS "\tgradient_seconds" : "");
     for (int i = 0; i < table->count; i++) {
         const orw_job *job = &table->jobs[i];
-        printf("%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\t%s\t%s\t%016llx\t%s", table->experiment, i ? "finetune" : job->name,
+        printf("%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\t%s\t%s\t%016llx\t%s\t%s", table->experiment, i ? "finetune" : job->name,
                job->name, states[job->state], i ? table->jobs[0].name : "-", job->ranks, job->shards,
                cell(job->downloads), cell(job->missing), cell(job->reference), (unsigned long long)table->settings,
-               cell(job->options));
+               cell(job->options), table->driver);
         if (job->estimated) {
             print_cost(&job->cost);
             printf("\t%.4g", job->cost.gradients);
@@ -93,9 +94,9 @@ void orw_job_table_print_list(const orw_job_table *table) {
 }
 
 static orw_status read_row(char *line, orw_job_table *table) {
-    const char *cells[COLUMN_COUNT];
+    const char *cells[COLUMNS_READ];
     orw_job *job = NULL;
-    for (int c = 0; c < COLUMN_COUNT; c++) cells[c] = strsep(&line, "\t\n");
+    for (int c = 0; c < COLUMNS_READ; c++) cells[c] = strsep(&line, "\t\n");
     if (!cells[OPTIONS] || atoi(cells[RANKS]) < 1)
         return orw_error(ORW_ERR_INPUT, "--plan: found the line '%.60s', expected a job", cells[0]);
     ORW_CALL(orw_job_table_add(table, &job));

@@ -21,6 +21,7 @@ typedef struct orw_job {
 /* jobs[0] makes the models. The runs follow, and depend on it alone. */
 typedef struct orw_job_table {
     char experiment[256];
+    const char *driver;
     uint64_t settings; /* digest of the keys that all runs share */
     orw_job *jobs;
     int count;

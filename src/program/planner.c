@@ -78,6 +78,7 @@ static uint64_t digest_settings(const orw_config *config) {
 static orw_status add_jobs(const orw_program *program, const char *path, orw_job_table *table) {
     orw_job *first = NULL;
     snprintf(table->experiment, sizeof table->experiment, "%s", orw_own_name(program));
+    table->driver = program->name;
     table->settings = digest_settings(program->config);
     ORW_CALL(add_job(table, has_groups(program) ? "models" : "all", program->config, &first));
     if (has_groups(program))

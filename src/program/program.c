@@ -11,8 +11,9 @@
 typedef struct arguments {
     orw_program program;
     orw_context context;
-    const char *config_path, *output, *run, *set;
-    const char **sets; /* all values of --set, NULL behind the last */
+    const char *config_path, *output, *run, *set, *jobs;
+    const char **sets;    /* all values of --set, NULL behind the last */
+    const char **command; /* the words but for --jobs, NULL behind the last */
     bool help, markdown, print_config, runs, plan, list, cost, complete, control, identities, quiet, verbose;
 } arguments;
 
@@ -25,6 +26,7 @@ static const struct flag {
     {"--set", "", " KEY=VALUE", AT(set),
      "override a key; may be repeated (--set=KEY=VALUE and --out=DIR mean the same)"},
     {"--out", "", " DIR", AT(output), "results go to DIR/NAME, by the experiment's name (default: results)"},
+    {"--jobs", "", " N", AT(jobs), "use N cores of this machine, without mpirun in front"},
     {"--run", "", " WHICH", AT(run), "only this group, GROUP, or run, GROUP/NAME; several with commas between"},
     {"--control", "", "", AT(control),
      "add each run's control without a reward, as the group no-reward (run.controls = true)"},
@@ -85,12 +87,16 @@ static orw_status take_word(int argc, char **argv, int *i, arguments *found) {
 /* Reads on after a mistake: whether it is a question decides who tells of that. */
 static orw_status read_arguments(int argc, char **argv, arguments *found) {
     const char **set = found->sets = calloc((size_t)argc + 1, sizeof *found->sets);
+    const char **word = found->command = calloc((size_t)argc + 2, sizeof *found->command);
     char first[1024] = "";
-    if (!set) return orw_error(ORW_ERR_SYSTEM, "no memory for %d arguments", argc);
+    if (!set || !word) return orw_error(ORW_ERR_SYSTEM, "no memory for %d arguments", argc);
+    if (argc > 0) *word++ = argv[0];
     for (int i = 1; i < argc; i++) {
+        const int from = i;
         found->set = NULL;
         if (take_word(argc, argv, &i, found) != ORW_OK && !*first)
             snprintf(first, sizeof first, "%s", orw_error_text());
+        for (int k = from; k <= i && !begins_with(argv[from], "--jobs"); k++) *word++ = argv[k];
         if (found->set) *set++ = found->set;
         if (found->set && begins_with(found->set, "run.only=")) found->run = NULL; /* the last one counts */
     }
@@ -258,8 +264,26 @@ static int end(orw_program *program, orw_status status) {
     return program->checks_failed ? ORW_EXIT_CHECK : 0;
 }
 
+static int run_jobs(const arguments *found, orw_status status) {
+    enum { MOST = 65536 };
+    char *rest;
+    const long cores = strtol(found->jobs, &rest, 10);
+    if (status == ORW_OK && (*rest || cores < 1 || cores > MOST))
+        status =
+            orw_error(ORW_ERR_INPUT, "--jobs: found '%s', expected a whole number from 1 to %d", found->jobs, MOST);
+    if (status == ORW_OK) status = orw_signals_catch();
+    if (status != ORW_OK) return orw_comm_end(NULL, status);
+    return orw_jobs_run(&(orw_jobs){found->command, (int)cores, found->output, found->verbose});
+}
+
+static void clear_arguments(arguments *found) {
+    free(found->sets);
+    free(found->command);
+}
+
 int orw_driver_main(int argc, char **argv, const char *name, const char *title, const orw_option *const *options,
                     const char *const *stages, orw_program_body body) {
+    ORW_LOCAL(clear_arguments)
     arguments found = {.program = {.name = name, .stages = stages, .lock = -1}, .output = "results"};
     orw_program *program = &found.program;
     if (argc > 1 && strcmp(argv[1], "--version") == 0) {
@@ -267,14 +291,12 @@ int orw_driver_main(int argc, char **argv, const char *name, const char *title, 
         return 0;
     }
     orw_status status = read_arguments(argc, argv, &found);
-    const orw_status begun = begin(program, only_prints(&found) || is_dry_run(&found), argc, argv);
-    if (begun != ORW_OK) {
-        free(found.sets);
-        return orw_comm_end(&program->comm, begun);
-    }
+    const bool question = only_prints(&found) || is_dry_run(&found);
+    if (found.jobs && !question) return run_jobs(&found, status);
+    const orw_status begun = begin(program, question, argc, argv);
+    if (begun != ORW_OK) return orw_comm_end(&program->comm, begun);
     if (status == ORW_OK) status = configure(program, &found, options);
     if (status == ORW_OK) status = only_prints(&found) ? print(program, &found, title) : work(program, &found, body);
-    free(found.sets);
     return end(program, status);
 }
 

@@ -44,7 +44,7 @@ char **orw_reward_environment(const char *scratch) {
     for (size_t i = 0; i < count; i++)
         if (!begins_with_one(environ[i], dropped)) own[kept++] = environ[i];
     snprintf(own[kept++] = texts, TEXT, "ORW_RANK=%d", rank);
-    snprintf(own[kept++] = texts + TEXT, TEXT, "ORW_LOCAL_RANK=%d", local);
+    snprintf(own[kept++] = texts + TEXT, TEXT, "ORW_LOCAL_RANK=%d", local + number_in(LIST("ORW_LOCAL_RANK_OFFSET")));
     if (!getenv("PYTHONUNBUFFERED")) own[kept++] = strcpy(texts + 2 * TEXT, "PYTHONUNBUFFERED=1");
     if (*scratch) snprintf(own[kept++] = texts + 3 * TEXT, TEXT + strlen(scratch), "ORW_SCRATCH=%s", scratch);
     own[kept] = NULL;
