@@ -7,21 +7,21 @@
 set -euo pipefail
 export LC_ALL=C # decimal points, one order of names
 
-# Whoever asks us to stop may do so at once.
+# Whoever asks us to stop may do so at once. Keep to one $(...) in a command: bash 5.2 dies if a signal comes during the first of two.
 signals=0
 trap signals=1 TERM USR1
 
 unset CDPATH
 
-root=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")
+root=$(readlink -f "${BASH_SOURCE[0]}")
+root=${root%/*}
 . "$root/scripts/where.sh"
 . "$root/scripts/needs.sh"
 . "$root/scripts/attend.sh"
-. "$root/scripts/launch.sh"
-. "$root/scripts/downloads.sh"
-. "$root/scripts/abreast.sh"
+. "$root/scripts/plan.sh"
 . "$root/scripts/log.sh"
 . "$root/scripts/stage-times.sh"
+. "$root/scripts/stage-run.sh"
 . "$root/scripts/stage-figures.sh"
 . "$root/scripts/stage-check.sh"
 . "$root/scripts/stage-clean.sh"
@@ -83,10 +83,9 @@ usage() {
              experiment by running its beginning again: is it where single published runs lie? It names those that it leaves out
 
 Options
-  --profile NAME   $("$root/scripts/profiles.sh" | paste -sd '|' | sed 's/|/ | /g')
-                   (default quick; of figures alone, that of the results; experiments/profiles.tsv has purpose, cost and downloads)
-  --np N           MPI ranks (default: all cores); never more than an experiment has shards; results do not depend on it. A sweep of as
-                   many runs or more is run side by side, each on one
+  --profile NAME   $("$root/scripts/profiles.sh" or) (default quick; of figures alone, that of the results)
+  --list-profiles  print these and the further profiles, with cost, purpose and downloads
+  --np N           cores to use (default: all); results do not depend on it
   --only NAME      one experiment, a folder of experiments/
   --conf FILE      an experiment of your own in place of a profile; paths and results count from the current folder
   --run NAME       only this group of runs, or GROUP/NAME
@@ -103,7 +102,7 @@ Options
   --help           this text
 
 SIGTERM and SIGUSR1 stop a run after its piece of samples or its update, with a checkpoint, and whatever else is under way at once; exit status 75
-where something is left to do, and the same command goes on. Ctrl-C gives status 130, and the checkpoint where the launcher is mpirun itself.
+where something is left to do, and the same command goes on. Ctrl-C gives status 130 after the checkpoint.
 A second SIGTERM or Ctrl-C does not wait.
 
 Environment
@@ -127,6 +126,7 @@ parse_arguments() {
         case $argument in
             --help | -h) usage || exit 2; exit 0 ;;
             --version) print_version "$me" || exit 2; exit 0 ;;
+            --list-profiles) "$root/scripts/profiles.sh" --list || exit 2; exit 0 ;;
             --yes) yes=yes; continue ;;
             --published) published=yes; continue ;;
             --control) options+=(--control); continue ;;
@@ -166,17 +166,19 @@ check_arguments() {
     elif [ "$is_named" = no ]; then
         profile=$(profile_of_results)
     elif ! [[ $profile =~ ^[a-z]+$ ]] || ! is_profile; then
-        die "--profile: found '$profile', expected $("$root/scripts/profiles.sh" or)"
+        die "--profile: found '$profile', expected $("$root/scripts/profiles.sh" or), or another of --list-profiles"
     fi
     if [ "$published" = yes ] && [ "${stages[*]}" != figures ]; then die "--published: found without the stage figures alone"; fi
     if [ "$replaced" = yes ] && [ "${stages[*]}" != clean ]; then die "--replaced: found without the stage clean alone"; fi
     case $np in
-        '') ;;
+        '') np=$(cores) ;;
         *[!0-9]* | 0*) die "--np: found '$np', expected a whole number from 1 up" ;;
     esac
     if [ -n "$only" ] && [ ! -f "${tree}experiments/$only/$profile.conf" ]; then
-        die "--only: found '$only', expected one of: $(experiments | paste -sd ' ')"
+        only='' find_experiments
+        die "--only: found '$only', expected one of: ${experiments[*]-}"
     fi
+    if [ -n "$own" ]; then experiments=("$profile"); else find_experiments; fi # the file's name stands in until its plan is read
     case $out in
         "$PWD/results/") out=$out$profile; [ "$published" = no ] || out=$out-published ;;
         '') die "--out: found '', expected a folder" ;;
@@ -190,7 +192,7 @@ check_arguments() {
 
 is_profile() (
     cd "$root"
-    scripts/profiles.sh | grep -qxF "$profile" || compgen -G "experiments/*/$profile.conf" > /dev/null
+    compgen -G "experiments/*/$profile.conf" > /dev/null || scripts/profiles.sh | grep -qxF "$profile"
 )
 
 # Where none is named: that of the results whose figures are asked for, else quick.
@@ -209,36 +211,6 @@ profile_of_results() {
         *[!A-Za-z0-9_]*) die "$out: results of several profiles ($(paste -sd ' ' <<< "$found")), expected --profile with one of them" ;;
         *) printf '%s' "$found" ;;
     esac
-}
-
-# Sets $program, and $call: the command that runs an experiment with the options given.
-call_of() { # call_of EXPERIMENT
-    if [ -n "$own" ]; then
-        program=$bin/orw
-        call=(env -C "$called_from" "$(realpath -m "$program")" run "$own")
-    else
-        program=$bin/${1%%-*} # experiments/DRIVER-VARIANT has no program of its own
-        call=("$program" "${tree}experiments/$1/$profile.conf")
-    fi
-    call+=(${options[@]+"${options[@]}"})
-}
-
-# The experiments that have the profile, or the one that --only names; first what is most worth looking at, and short.
-experiments() {
-    local conf program call
-    if [ -n "$own" ]; then # the file's name stands in until it can be read
-        call_of "$profile"
-        "${call[@]}" --print-config 2> /dev/null | name_of_experiment | grep . || echo "$profile"
-        return
-    fi
-    if [ -n "${only:-}" ] && [ -f "${tree}experiments/$only/$profile.conf" ]; then
-        printf '%s\n' "$only"
-        return
-    fi
-    for conf in "$tree"experiments/{compression-digits,target_image,theory,text_image,text_image-cubes}/"$profile".conf "$tree"experiments/*/"$profile".conf; do
-        # A profile that begins with "# By request" runs under --only alone.
-        if [ -f "$conf" ] && ! head -n 1 "$conf" | grep -q '^# By request'; then basename "$(dirname "$conf")"; fi
-    done | awk '!seen[$0]++'
 }
 
 by_hand=no
@@ -262,8 +234,8 @@ interrupted() {
 # A signal stops us before whatever would come next.
 go_on() { [ $signals -eq 0 ] || exit 75; }
 
-# A digest of names, sizes and times below some folders: equal before and after means that nothing was done.
-state_of() { { find -L "$@" -type f -printf '%p %s %T@\n' 2> /dev/null || true; } | sort | sha256sum; }
+# Names, sizes and times below some folders: equal before and after means that nothing was done.
+state_of() { { find -L "$@" -type f -printf '%p %s %T@\n' 2> /dev/null || true; } | sort; }
 
 # ---------------------------------------------------------------- stages
 
@@ -279,13 +251,14 @@ stage_setup() {
 }
 
 stage_build() {
-    local before
+    local before cores
     ! through_orw || return 0
-    begin build "$(cores)"
+    cores=$(cores) tables=() # the new programs may plan differently
+    begin build "$cores"
     mkdir -p "$BUILD" 2> /dev/null || true
     if [ -w "$BUILD" ]; then
         before=$(state_of "$BUILD")
-        attend TERM make --no-print-directory -j "$(cores)" BUILD="$BUILD" CFLAGS_EXTRA="$(compiler_flags)" build
+        attend TERM make --no-print-directory -j "$cores" BUILD="$BUILD" CFLAGS_EXTRA="$(compiler_flags)" build
         [ "$before" != "$(state_of "$BUILD")" ] || outcome="up to date"
     elif [ -x "$bin/orw" ]; then
         outcome="as its owner built it" # an installation for many
@@ -316,129 +289,25 @@ check_data() {
     printf '%s files as listed in data/SHA256SUMS\n' "$(grep -c . "$root/data/SHA256SUMS")"
 }
 
-# The programs know what is complete, what was interrupted and what was made with other settings.
-stage_run() {
-    local experiment
-    [ -n "$(experiments)" ] || die "experiments/*/$profile.conf: none found, expected at least one"
-    check_settings # now they are built
-    tell_downloads
-    for experiment in $(experiments); do
-        run_experiment "$experiment"
-        # Where figures are asked for, they are drawn as each experiment ends, and the report grows.
-        case " ${stages[*]} " in *" all "* | *" figures "*) [ "$outcome" = "up to date" ] || stage_figures "$experiment" ;; esac
-    done
-}
-
-# They can be fetched while the experiments before are running. The first experiment says at once what it lacks.
-tell_downloads() {
-    local experiment program call missing
-    [ -n "$("$root/scripts/profiles.sh" --downloads "$profile")" ] || return 0
-    for experiment in $(experiments | tail -n +2); do
-        call_of "$experiment"
-        missing=$({ "${call[@]}" --print-config 2> /dev/null || true; } | unfetched_in | paste -sd ' ')
-        [ -z "$missing" ] || say "$experiment needs downloads before its turn: $(fetch_command) NAME, for each of $missing"
-    done
-}
-
-# What one of the programs would refuse is refused before any has begun.
-check_settings() {
-    local experiment said program call hint=' (--only NAME runs one experiment)'
-    [ ${#options[@]} -gt 0 ] || [ -n "$own" ] || return 0
-    [ -z "$own" ] || hint=''
-    for experiment in $(experiments); do
-        call_of "$experiment"
-        [ -x "$program" ] || continue # said later
-        # --runs looks at the sweeps and the methods' keys as well.
-        said=$("${call[@]}" --runs 2>&1 > /dev/null) ||
-            die "$experiment: $(sed 's/^orw: error: //' <<< "$said" | head -n 1)$hint"
-    done
-}
-
-run_experiment() {
-    local name=$1 program call before ranks abreast count runs='' status=0
-    call_of "$name"
-    [ -x "$program" ] || die "$program: missing, $rebuild"
-    need_launcher
-    need_out
-    ranks=$(ranks_of_call)
-    abreast=${np:-$(cores)}
-    if [ "$abreast" -gt 1 ] && [ -z "${MPIRUN:-}" ]; then
-        runs=$("${call[@]}" --out "$out" --runs 2> /dev/null) || runs=''
-    fi
-    count=$(grep -c . <<< "$runs") || true
-    if [ "$count" -lt "$ranks" ]; then
-        runs='' abreast=$ranks
-        [ "${np:-$ranks}" = "$ranks" ] || printf 'run/%s: on %s ranks, as many as it has shards\n' "$name" "$ranks"
-    elif [ "$count" -lt "$abreast" ]; then
-        abreast=$count
-        printf 'run/%s: on %s cores, as many as it has runs\n' "$name" "$count"
-    fi
-    if [ -n "$runs" ] && [ "${SLURM_JOB_NUM_NODES:-1}" -gt 1 ]; then
-        printf 'run/%s: side by side on the first of %s nodes; jobs/submit.sh or orw submit uses all of them\n' "$name" "$SLURM_JOB_NUM_NODES"
-    fi
-    begin "run/$name" "$abreast"
-    before=$(state_of "$out/$name")
-    make_results || status=$?
-    if [ $status -eq 1 ] || [ $signals -gt 0 ]; then
-        # Status 1: something that the program checks does not hold, and the report shows what; or the launcher failed.
-        if "${call[@]}" --out "$out" --complete > /dev/null; then
-            [ $signals -gt 0 ] || say "$name: a check failed, see the report"
-            status=0
-        else
-            [ $signals -eq 0 ] || exit 75
-            echo "$me: $program failed" >&2
-        fi
-    fi
-    # Status 75: a signal stopped it, with a checkpoint; whoever called us may want to know.
-    [ $status -eq 0 ] || exit $status
-    [ "$before" != "$(state_of "$out/$name")" ] || outcome="up to date"
-    finish
-    [ "$quiet" = no ] || printf '%s/%s: the results are there\n' "$out" "$name" # which the program has not said
-}
-
-# Of run_experiment: models by all ranks, then the runs side by side, where there are enough of them; else all by all ranks.
-make_results() {
-    local command=("${call[@]}" --out "$out")
-    if [ -z "$runs" ]; then
-        launch "$ranks" "${command[@]}"
-        return
-    fi
-    launch "$ranks" "${command[@]}" --stage rewards || return
-    ORW_TERMINAL='' through without_data abreast "$abreast" "$runs" "${command[@]}" --shared || return
-    [ "$quiet" = yes ] || printf '%s/%s: complete; the results are there\n' "$out" "$name"
-}
-
 need_out() {
-    if ! mkdir -p "$out" 2> /dev/null || [ ! -w "$out" ]; then
+    if ! { [ -d "$out" ] || mkdir -p "$out" 2> /dev/null; } || [ ! -w "$out" ]; then
         die "--out: '$out' cannot be written, expected a folder that can"
     fi
 }
 
-# --np, or all cores; but not more ranks than the configuration, or a run of its sweeps, has shards.
-ranks_of_call() {
-    local most=${np:-$(cores)} shards
-    shards=$("${call[@]}" --print-config 2> /dev/null | fewest_shards)
-    [ -n "$shards" ] || die "${call[*]} --print-config: no answer with the number of shards, expected it to start"
-    awk -v most="$most" -v shards="$shards" 'BEGIN { print most < shards ? most : shards }'
-}
-
-# A second SIGTERM is for those who do not want to wait for a checkpoint.
+# A second SIGTERM is for those who do not want to wait for a checkpoint. --jobs takes SIGQUIT for that.
 terms=0
 terminated() {
     terms=$((terms + 1))
     asked_to_stop
-    [ "$terms" -le 1 ] || [ -z "$attended" ] || kill -s TERM -- "$attended" 2> /dev/null || true
+    [ "$terms" -le 1 ] || [ -z "$attended" ] || kill -s "${asks/USR1/QUIT}" -- "$attended" 2> /dev/null || true
 }
 
 # What Ctrl-C does not reach is asked to stop as after SIGTERM, and waited for. All else ends at once.
 interrupted_by_hand() {
     by_hand=yes
-    if [ -n "$attended" ] && [ $sees_ctrl_c = no ]; then
-        terminated
-    else
-        [ -z "$attended" ] || kill -s TERM -- "$attended" 2> /dev/null || true
-        exit 130
-    fi
+    [ -n "$attended" ] || exit 130
+    terminated
 }
 
 stage_all() {
@@ -457,8 +326,8 @@ stage_verify() {
     finish
     stage_setup
     stage_build
-    begin rerun "${np:-$(cores)}"
-    NP=${np:-$(cores)} BUILD=${bin%/*} attend TERM "$root/scripts/rerun-published.sh"
+    begin rerun "$np"
+    NP=$np BUILD=${bin%/*} attend TERM "$root/scripts/rerun-published.sh"
     finish
 }
 
@@ -468,7 +337,6 @@ trap terminated TERM
 trap asked_to_stop USR1
 parse_arguments "$@"
 check_arguments
-prepare_launcher
 # Nothing will be installed, so what is missing is said before anything is written.
 if through_orw; then
     case " ${stages[*]} " in *" all "* | *" run "*) need_launcher ;; esac
@@ -478,7 +346,7 @@ case " ${stages[*]} " in
     *" all "*) need_out ;;
     *" run "*)
         need_out
-        case " ${stages[*]} " in *" build "*) ;; *) check_settings ;; esac ;;
+        case " ${stages[*]} " in *" build "*) ;; *) plan_experiments ;; esac ;;
 esac
 say_total
 for stage in "${stages[@]}"; do

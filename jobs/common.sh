@@ -22,7 +22,7 @@ fi
 # The number of an array's last task is the array's own: SLURM knows the task alone by both.
 job=$SLURM_JOB_ID
 [ -z "${SLURM_ARRAY_JOB_ID:-}" ] || job=${SLURM_ARRAY_JOB_ID}_$SLURM_ARRAY_TASK_ID
-say() { printf '%s job %s: %s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$job" "$*"; }
+say() { TZ=UTC printf '%(%FT%TZ)T job %s: %s\n' -1 "$job" "$*"; }
 
 # SLURM's warning before the time limit comes as USR1, a pre-emption as TERM, which the ranks may have got already. Passing on USR1
 # for both never counts as the second TERM, at which a program leaves at once.
@@ -34,29 +34,17 @@ pass_on() {
 trap 'pass_on USR1' USR1
 trap 'pass_on TERM' TERM
 
-# A rank that cannot reach another node says so and ends. srun may still wait for the ranks there, so the line counts, not its status.
-# An srun that outlived us would cancel the step of the requeued job, which has the same number.
-trap '[ -z "$attended" ] || kill -KILL "$attended" || true; go_on_later "a node was lost"' USR2
-hear_ranks() {
-    local line
-    trap '' USR1 TERM
-    while IFS= read -r line || [ -n "$line" ]; do
-        printf '%s\n' "$line" >&2
-        [[ $line != *'orw: error: node lost: '* ]] || kill -USR2 $$
-    done
-}
-
 # work DRIVER ARGUMENT...: on all ranks of the job, to the end of the job. The driver `orw` is `orw run`.
 work() {
-    local status=0 heard hearer
+    local status=0
     if [ "$1" = orw ]; then set -- "$bin/orw" run "${@:2}"; else set -- "$bin/$1" "${@:2}"; fi
     say "start ${SLURM_RESTART_COUNT:-0}, $SLURM_NTASKS ranks: $*"
-    exec {heard}> >(hear_ranks)
-    hearer=$!
-    # shellcheck disable=SC2086
-    attend USR1 $ORW_LAUNCH -n "$SLURM_NTASKS" "$@" 2>&"$heard" || status=$?
-    exec {heard}>&-
-    for _ in {1..20}; do ! kill -0 $hearer 2> /dev/null || sleep 0.1; done # their last lines
+    if declare -F -- "${ORW_LAUNCH%% *}" > /dev/null; then # a function of site.conf, which only this shell can call
+        # shellcheck disable=SC2086
+        attend USR1 $ORW_LAUNCH -n "$SLURM_NTASKS" "$@" || status=$?
+    else
+        MPIRUN=$ORW_LAUNCH attend USR1 "$@" --jobs "$SLURM_NTASKS" || status=$?
+    fi
     [ $signals -eq 0 ] || status=1
     case $status in
         0) say "complete" ;;
@@ -83,7 +71,6 @@ tell_one() {
 # Interrupted, with a checkpoint. Whoever pre-empted the job has requeued it already; whoever cancelled it wants it gone.
 go_on_later() { # go_on_later [WHY]
     local why=${1:-interrupted} state='' pause
-    trap '' USR2
     for pause in 2 4 8 0; do # at a time limit many ask at once
         state=$(scontrol show job --oneliner "$job" | sed -n 's/.* JobState=\([A-Z_]*\).*/\1/p') || true
         [ -z "$state" ] || break

@@ -4,11 +4,14 @@
 
 # ---------------------------------------------------------------- downloads
 
-# A program has missed one download; all that the chain needs are named, if there are more.
-refuse_downloads() {
-    local other missing answer answered
-    missing=$(for other in $(experiments); do ask "$other" --print-config; unfetched_in <<< "$answer"; done | sort -u | paste -sd ' ')
-    [[ $missing != *' '* ]] || die "found none of $missing; expected each downloaded by $(fetch_command) NAME"
+check_downloads() {
+    local experiment name missing=''
+    for experiment in "${experiments[@]}"; do
+        need_plan "$experiment"
+        for name in ${plan[missing]}; do [[ "$missing " == *" $name "* ]] || missing+=" $name"; done
+    done
+    [[ $missing != ' '*' '* ]] || die "found none of$missing; expected each downloaded by $fetch_command NAME"
+    [ -z "$missing" ] || die "${missing# }: not found, expected it downloaded by $fetch_command$missing"
 }
 
 # ---------------------------------------------------------------- the partition
@@ -20,8 +23,9 @@ sbatch_option() { # sbatch_option PREFIX [LETTER]
 }
 
 # sbatch itself refuses what is no number.
-cpus_per_rank() { sbatch_option cpus-per-t c | grep -x '[1-9][0-9]*' || echo 1; }
-ranks_per_node() { sbatch_option 'n?tasks-per-n' | grep -x '[1-9][0-9]*' || echo "$ORW_RANKS_PER_NODE"; }
+number_or() { if [[ $1 =~ ^[1-9][0-9]*$ ]]; then echo "$1"; else echo "$2"; fi; }
+cpus_per_rank() { number_or "$(sbatch_option cpus-per-t c)" 1; }
+ranks_per_node() { number_or "$(sbatch_option 'n?tasks-per-n')" "$ORW_RANKS_PER_NODE"; }
 
 # sinfo of the partitions that a job may go to. Nothing where that is not known.
 about_partition() { # about_partition FORMAT [OPTION...]: the fields of FORMAT
@@ -57,14 +61,15 @@ check_time_limit() {
 
 # ---------------------------------------------------------------- cost
 
-# Of the rows of --cost, on $ranks ranks: jobs, core-seconds, seconds of the longest job and of the longest step, MiB per rank, scores not
+# Of the rows of --plan --cost, on $ranks ranks: jobs, core-seconds, seconds of the longest job and of the longest step, MiB per rank, scores not
 # counted, MiB per node.
 sum_of_jobs() {
     awk -F '\t' -v ranks="$ranks" '
         function most(a, b) { return a > b ? a : b }
-        /^#/ || NF < 7 { next }
-        { jobs++; wall = $2 / ranks + $3; all += wall * ranks; longest = most(longest, wall); memory = most(memory, $6); scores += $7 }
-        { step = most(step, most($4, $5 / ranks)); node = most(node, $8) }
+        /^#/ || NF < 21 || $14 == "-" { next }
+        { drawing = $6 < ranks ? $6 : ranks; learning = $7 < ranks ? $7 : ranks; wall = ($14 - $21) / drawing + $21 / learning + $15 }
+        { jobs++; all += wall * ranks; longest = most(longest, wall); memory = most(memory, $18); scores += $19 }
+        { step = most(step, most($16, $17 / learning)); node = most(node, $20) }
         END { if (jobs) printf "%d %.0f %.0f %.0f %.0f %.0f %.0f\n", jobs, all, longest, step, memory, scores, node }'
 }
 
@@ -76,29 +81,29 @@ check_steps() { # check_steps WALL STEP
 }
 
 hours() { awk -v s="$1" 'BEGIN { h = s / 3600; printf h < 0.1 ? "%.3f" : h < 10 ? "%.1f" : "%.0f", h }'; }
-cost_row() { printf '# %-20s %5s %5s %10s %12s %12s  %s\n' "$@" | sed 's/ *$//'; }
+cost_row() { printf '# %-20s %5s %5s %10s %12s %12s%s\n' "${@:1:6}" "${7:+  $7}"; }
+
+declare -A job_ranks=() # by experiment
 
 # An experiment without groups of runs has the seconds that its profile is listed with.
 cost_of_experiment() {
-    local answer answered configuration ranks call jobs=1 seconds wall step=0 memory='' node=0 scores=0 sums note=''
-    ask "$experiment" --print-config
-    [ -n "$answer" ] || die "$experiment: no answer to --print-config, expected its configuration"
-    configuration=$answer
-    ! complete "$experiment" || return 0
+    local ranks jobs=1 seconds wall step=0 memory='' node=0 scores=0 sums note=''
+    need_plan "$experiment" --out "$out" --cost
+    ranks=$((plan[ranks] < ORW_RANKS ? plan[ranks] : ORW_RANKS))
+    job_ranks[$experiment]=$ranks
+    [[ ${plan[state]} != complete || ${#pending[@]} -gt 0 ]] || return 0
     check_time_limit
-    ranks_of
     check_cpus
-    call_of "$experiment"
-    if sums=$("${call[@]}" --out "$out" --cost 2> "$scratch/why" < /dev/null | sum_of_jobs) && [ -n "$sums" ]; then
+    sums=$(sum_of_jobs <<< "$table")
+    if [ -n "$sums" ]; then
         read -r jobs seconds wall step memory scores node <<< "$sums"
         choose_memory "$memory" "$node" "$scores"
         memory=$((memory + node))
         check_steps "$wall" "$step"
         [ "$scores" -eq 0 ] || { note="not counted: the reward's program, for $scores samples, and its memory"; but=", without what is not counted"; }
     else
-        ask "$experiment" --runs
-        [ -z "$answer" ] || note="; --cost failed, so no memory is asked for: $(sed 's/^orw: error: //' "$scratch/why" | tail -n 1)"
-        [ -n "$own" ] || seconds=$("$root/scripts/profiles.sh" --seconds "$profile" "$experiment")
+        [ "${plan[runs]}" -eq 0 ] || note="; --cost failed, so no memory is asked for: ${plan[message]}"
+        listed_seconds "$experiment"
         if [ -z "${seconds:-}" ]; then cost_row "$experiment" '?' "$ranks" '?' '?' '?' "${note#; }"; but=", without what is not counted"; return; fi
         wall=$((seconds / ranks)) note="by experiments/profiles.tsv$note"
     fi
@@ -111,7 +116,7 @@ find_cost() {
     local experiment total=0 but=''
     {
         cost_row experiment jobs ranks core-hours 'longest job' 'MiB per rank' ''
-        for experiment in $(experiments); do cost_of_experiment; done
+        for experiment in "${experiments[@]}"; do cost_of_experiment; done
         echo "# $(hours $total) core-hours in all$but, on cores like this one, less for what is already there"
     } > "$scratch/cost"
     [ "$(wc -l < "$scratch/cost")" -gt 2 ] || rm "$scratch/cost"

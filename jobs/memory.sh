@@ -60,7 +60,7 @@ choose_memory() { # choose_memory PER_RANK PER_NODE SCORES
     [ -n "$fit" ] || return 0
     [ "$fit" -ge "$ranks" ] ||
         die "$experiment: found $ranks ranks of $1 MiB, expected at most the $fit that the partition's memory and CPUs hold (--ranks, ORW_RANKS_PER_NODE)"
-    [[ $3 -eq 0 && $configuration != *$'\n'\[sd3\]* ]] || return 0
+    [[ $3 -eq 0 && ${plan[driver]} != sd3 ]] || return 0
     ! gets_further_cpus || request=request_by_node
     memory_options[$experiment]=$($request $(($1 * 3 / 2 + 128)) $(($2 * 3 / 2)) || $request "$1" "$2" || true)
 }

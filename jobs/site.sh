@@ -38,10 +38,11 @@ site_refuse() { # site_refuse PATTERN WHY
 
 # A name that is mistyped would leave the default in force. One that stands again in the file is used or exported there.
 site_unknown() {
-    local name code
+    local name code known
+    known=$(cat "${tree:-}"jobs/*.s* 2> /dev/null) || true
     code=$(cut -d '#' -f 1 <<< "$site")
     while read -r name; do
-        [ "$(grep -a -o -w -e "$name" <<< "$code" | wc -l)" -gt 1 ] || grep -q -s -w -e "$name" "${tree:-}"jobs/*.s* ||
+        [[ $known =~ [^A-Za-z0-9_]${name}[^A-Za-z0-9_] ]] || [ "$(grep -a -o -w -e "$name" <<< "$code" | wc -l)" -gt 1 ] ||
             echo "warning: $site_file: $name is no setting of the jobs; if it is for the programs, export it" >&2
     done < <(LC_ALL=C sed -n -E 's/^[[:blank:]]*(: *"?\$\{)?([Oo][Rr][Ww]_[A-Za-z_]*):?=.*/\2/p' <<< "$code")
 }

@@ -6,8 +6,7 @@ export LC_ALL=C # decimal points, one order of names
 unset CDPATH
 root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 . "$root/scripts/where.sh"
-. "$root/scripts/launch.sh"
-. "$root/scripts/downloads.sh"
+. "$root/scripts/plan.sh"
 . "$root/scripts/stage-times.sh"
 . "$root/jobs/cost.sh"
 . "$root/jobs/memory.sh"
@@ -32,6 +31,7 @@ Submits, for every experiment that has experiments/EXPERIMENT/PROFILE.conf: a jo
 with one task per run of its sweep (method, alpha, seed), and one job at the end for the figures and the report. Each waits for those
 before it. What is complete is not submitted, nor what is still queued or running: the same command again completes the chain.
 It first times a few samples, prints core-hours, wall time and memory, and refuses what could never start or be saved in time.
+PROFILE is $("$root/scripts/profiles.sh" or); \`$alone --list-profiles\` prints further ones.
 FILE.conf is an experiment of your own; its paths and results count from the current folder.
 
 Options
@@ -129,8 +129,8 @@ take_own() {
     tree=$root/ bin=$(realpath -m "$bin")
     cd "$called_from"
     [ -x "$bin/orw" ] || die "$bin/orw: missing, $rebuild"
-    only=$("$bin/orw" run "$own" ${options[@]+"${options[@]}"} --print-config 2>&1) || die "${only#orw: error: }"
-    only=$(name_of_experiment <<< "$only")
+    read_plan "$profile" || die "${plan[message]}"
+    experiments=("${plan[name]}")
 }
 
 # Only a dry run can do without.
@@ -160,8 +160,9 @@ check() {
     seconds=$(seconds_of "$ORW_TIME") || seconds=0 # words, or nothing that sbatch takes: it will say so. 0: no limit
     [ "$seconds" -eq 0 ] || [ "$seconds" -ge $((2 * ORW_WARNING)) ] ||
         die "ORW_TIME: found '$ORW_TIME', expected at least twice the $ORW_WARNING seconds of ORW_WARNING, when a job is told to stop ($site_file)"
-    [ -n "$(experiments)" ] || die "experiments/${only:-*}/$profile.conf: none found, expected a profile that an experiment has"
-    for experiment in $(experiments); do
+    [ -n "$own" ] || find_experiments
+    [ ${#experiments[@]} -gt 0 ] || die "experiments/${only:-*}/$profile.conf: none found, expected a profile that an experiment has"
+    for experiment in "${experiments[@]}"; do
         [ -n "$own" ] || [ -x "$bin/${experiment%%-*}" ] || die "$bin/${experiment%%-*}: missing, $rebuild"
     done
     uses_slurm || return 0
@@ -173,42 +174,9 @@ check() {
     fi
 }
 
-experiments() {
-    local config
-    [ -z "$own" ] || { echo "$only"; return; }
-    for config in "$tree"experiments/${only:-*}/"$profile".conf; do
-        # As in reproduce.sh: a profile that begins with "# By request" runs under --only alone.
-        [ ! -f "$config" ] || { [ -z "${only:-}" ] && head -n 1 "$config" | grep -q '^# By request'; } || basename "$(dirname "$config")"
-    done
-}
-
 # ---------------------------------------------------------------- what is there
 
-call_of() { # call_of EXPERIMENT: $call, the command that runs it with the options given
-    call=("$bin/${1%%-*}" "${tree}experiments/$1/$profile.conf")
-    [ -z "$own" ] || call=("$bin/orw" run "$own")
-    call+=(${options[@]+"${options[@]}"})
-}
-
-# ask EXPERIMENT ARGUMENT...: the program's answer, its status in $answered: 0, or 3 for what is not complete. Anything else, or an error
-# without a word, ends us: nothing is planned on a guess.
-ask() {
-    local experiment=$1 call why
-    call_of "$1"
-    shift
-    answered=0
-    answer=$("${call[@]}" "$@" 2> "$scratch/error" < /dev/null) || answered=$?
-    case $answered:$* in 0:* | 3:*--complete) return 0 ;; esac
-    why=$(grep -m 1 '^orw: error: ' "$scratch/error" || grep -m 1 . "$scratch/error" || echo "no answer to '$*', status $answered")
-    [[ $why != *data/fetch* || $* != *--complete ]] || refuse_downloads
-    die "$experiment: ${why#orw: error: }"
-}
-
-complete() { # complete EXPERIMENT ARGUMENT...
-    local answered answer
-    ask "$@" --out "$out" --complete
-    [ $answered -eq 0 ]
-}
+need_plan() { read_plan "$@" || die "$1: ${plan[message]}"; }
 
 # One line per queued or running job of ours: its id or its array's, task, what it is for (the comment that submit gives it).
 read_queue() {
@@ -225,41 +193,35 @@ queued() { # queued COMMENT: the newest job with this comment
     done < "$scratch/queue" | sort -n | tail -n 1
 }
 
-# A run's options also empty the lists of the sweep's other methods, which another sweep may not have.
-without_empty() { sed -E 's/--set [^ ]*=( |$)//g; s/ *$//'; }
-
-# queued_runs: "ID OPTIONS" of every task in the queue, by the plans that the arrays were submitted with.
+# queued_runs: "ID OPTIONS" of every task in the queue, by the lists that the arrays were submitted with.
 queued_runs() {
-    local id task comment plan
+    local id task comment list
     while IFS='|' read -r id task comment; do
-        plan=${comment#"$purpose:runs:"}
-        if [ "$plan" != "$comment" ] && [ -f "$plan" ]; then
-            printf '%s %s\n' "$id" "$(sed -n "${task}p" "$plan" | without_empty)"
+        list=${comment#"$purpose:runs:"}
+        if [ "$list" != "$comment" ] && [ -f "$list" ]; then
+            printf '%s %s\n' "$id" "$(sed -n "${task}p" "$list")"
         fi
     done < "$scratch/queue"
 }
 
-queued_for() { # queued_for KIND: "ID PLAN" of the experiment's jobs for models or for runs, the newest last
+queued_for() { # queued_for KIND: "ID LIST" of the experiment's jobs for models or for runs, the newest last
     local id task comment
     while IFS='|' read -r id task comment; do
         case $comment in "$purpose:$1" | "$purpose:$1:"*) printf '%s %s\n' "$id" "${comment#"$purpose:$1:"}" ;; esac
     done < "$scratch/queue" | sort -n -u
 }
 
-# Of lines of --runs, what can decide their models: the group and its keys, but neither alpha nor seed.
-settings_in() { sed -E 's/--set sweep\.[^ ]*( |$)//g; s/alpha[0-9.e+-]+-seed[0-9]+$//' | sort -u; }
-
-queued_models() { # queued_models SETTINGS: the newest job that makes the models of them all
-    local id plan
-    queued_for models | while read -r id plan; do
-        if [ -f "$plan" ] && [ -z "$(comm -23 - "$plan" <<< "$1")" ]; then echo "$id"; fi
+queued_models() { # queued_models REFERENCES: the newest job that makes the models of them all
+    local id list
+    queued_for models | while read -r id list; do
+        if [ -f "$list" ] && [ -z "$(comm -23 - "$list" <<< "$1")" ]; then echo "$id"; fi
     done | tail -n 1
 }
 
 # What the jobs of an experiment are for: results, and the settings that they depend on (a sweep may grow).
-purpose_of() { # purpose_of EXPERIMENT, whose configuration is in $answer
+purpose_of() { # purpose_of EXPERIMENT, whose plan has been read
     local id task comment
-    purpose="orw:$out/$1:$(printf '%s\n' "$answer" | awk '/^\[/ { grows = /^\[(sweep|also|variants|run)(\]|\.)/ } !grows' | sha256sum | cut -c 1-12)"
+    purpose="orw:$out/$1:${plan[settings]}"
     while IFS='|' read -r id task comment; do
         case $comment in
             "$purpose":*) ;;
@@ -317,48 +279,36 @@ after_queued() {
     for kind; do queued_for "$kind"; done | awk -v but="$models" '$1 != but { printf "%s:%s", n++ ? "" : "afterany", $1 }'
 }
 
-# keep_plan NAME LINE...: in a file that a job's comment can name, $plan.
-keep_plan() {
-    plan=$out/jobs/$1.$(printf '%s\n' "${@:2}" | sha256sum | cut -c 1-12)
+# keep_list NAME LINE...: in a file that a job's comment can name, $list.
+keep_list() {
+    list=$out/jobs/$1.$(printf '%s\n' "${@:2}" | sha256sum | cut -c 1-12)
     [ $dry = no ] || return 0
-    printf '%s\n' "${@:2}" > "$plan.new"
-    mv "$plan.new" "$plan"
+    printf '%s\n' "${@:2}" > "$list.new"
+    mv "$list.new" "$list"
 }
 
-ranks_of() { # of the experiment whose configuration is in $answer
-    local shards
-    shards=$(printf '%s\n' "$answer" | fewest_shards)
-    [ -n "$shards" ] || die "$experiment: no parallel.shards in its configuration, expected a number"
-    # Ranks beyond the shards help a reward that is scored in pieces. The programs judge that without the groups.
-    if awk '/^\[run\./ { exit } /^\[/ { section = $0 } /^reward *=.*python:/ || section == "[reward]" && /^piece *= *[1-9]/ { dealt = 1 }
-        END { exit !dealt }' <<< "$answer"; then shards=0; fi
-    ranks=$((shards > 0 && shards < ORW_RANKS ? shards : ORW_RANKS))
-}
-
+# The states are read again after the queue, so that a job that has ended meanwhile is not submitted twice.
 submit_experiment() {
-    local experiment=$1 driver=${1%%-*} config=${tree}experiments/$1/$profile.conf answer answered purpose ranks models runs settings plan
-    local memory=${memory_options[$1]:-}
+    local experiment=$1 driver=${1%%-*} config=${tree}experiments/$1/$profile.conf purpose models references list
+    local memory=${memory_options[$1]:-} ranks=${job_ranks[$1]}
     [ -z "$own" ] || driver=orw config=$own
-    ask "$experiment" --print-config
-    ranks_of
+    need_plan "$experiment" --out "$out"
     purpose_of "$experiment"
-    ask "$experiment" --runs
-    runs=$answer
-    if [ -z "$runs" ]; then
+    if [ "${plan[runs]}" -eq 0 ]; then
         submit_whole "$experiment" "$config"
         return
     fi
-    settings=$(settings_in <<< "$runs")
-    models=$(queued_models "$settings")
+    references=$(printf %s "${plan[references]}" | sort -u)
+    models=$(queued_models "$references")
     if [ -n "$models" ]; then
         show "$models" "orw-$profile-$experiment-models" "queued before"
-    elif ! complete "$experiment" --stage rewards; then
-        keep_plan "$experiment.models" "$settings"
-        submit "$experiment-models" "$purpose:models:$plan" "$(after_queued models runs)" "$ranks" -- \
+    elif [ "${plan[state]}" != complete ]; then
+        keep_list "$experiment.models" "$references"
+        submit "$experiment-models" "$purpose:models:$list" "$(after_queued models runs)" "$ranks" -- \
             "${tree}jobs/models.sbatch" "$driver" "$config" "$out" ${options[@]+"${options[@]}"}
         models=$job
     fi
-    submit_runs "$experiment" "$config" "$models" "$runs"
+    submit_runs "$experiment" "$config" "$models"
     [ -z "$models" ] || upstream+=("$models")
 }
 
@@ -368,42 +318,36 @@ submit_whole() {
     known=$(queued "$purpose:whole")
     if [ -n "$known" ]; then
         show "$known" "orw-$profile-$1" "queued before"
-    elif ! complete "$1"; then
+    elif [ "${plan[state]}" != complete ]; then
         submit "$1" "$purpose:whole" "" "$ranks" -- "${tree}jobs/runs.sbatch" "$driver" "$2" "$out" - ${options[@]+"${options[@]}"}
         known=$job
     fi
     [ -z "$known" ] || upstream+=("$known")
 }
 
-submit_runs() { # submit_runs EXPERIMENT CONFIG MODELS RUNS
-    local experiment=$1 config=$2 models=$3 line known todo=() plan count waits
-    queued_runs > "$scratch/queued"
-    while read -r line; do
-        known=$(awk -v line="$(without_empty <<< "$line")" '{ id = $1; sub(/^[^ ]* /, "") } $0 == line { print id; exit }' "$scratch/queued")
-        if [ -n "$known" ]; then
-            earlier+=("$known")
-            continue
-        fi
-        # Before the first models nothing can be complete. The words of a line are options.
-        # shellcheck disable=SC2086
-        if [[ -n $models && ! -d $out/$experiment/runs ]] || ! complete "$experiment" $line; then todo+=("$line"); fi
-    done <<< "$4"
-    while read -r known; do
+submit_runs() { # submit_runs EXPERIMENT CONFIG MODELS
+    local experiment=$1 config=$2 models=$3 line known todo=() list count waits
+    local -A array_of=() # by a run's options
+    while read -r known line; do
+        array_of[:$line]=$known
+        [[ " ${earlier[*]-} " != *" $known "* ]] || continue
+        earlier+=("$known")
         show "${known}_[...]" "orw-$profile-$experiment-runs" "queued before"
-    done < <(cut -d ' ' -f 1 "$scratch/queued" | sort -un)
+    done < <(queued_runs)
+    for line in ${pending[@]+"${pending[@]}"}; do [ -n "${array_of[:$line]-}" ] || todo+=("$line"); done
     count=${#todo[@]}
     [ "$count" -gt 0 ] || return 0
-    keep_plan "$experiment.runs" "${todo[@]}"
+    keep_list "$experiment.runs" "${todo[@]}"
     if [ $dry = yes ]; then
         tell_cost
-        printf '# %s:\n' "$plan"
+        printf '# %s:\n' "$list"
         printf '#   %s\n' "${todo[@]}"
     fi
     waits=$(after_queued models)
     [ -z "$models" ] || waits=$(after "$models")${waits:+,$waits}
-    submit "$experiment-runs" "$purpose:runs:$plan" "$waits" "$ranks" \
+    submit "$experiment-runs" "$purpose:runs:$list" "$waits" "$ranks" \
         "--array=1-$count${ORW_AT_ONCE:+%$ORW_AT_ONCE}" -- \
-        "${tree}jobs/runs.sbatch" "$driver" "$config" "$out" "$plan" ${options[@]+"${options[@]}"}
+        "${tree}jobs/runs.sbatch" "$driver" "$config" "$out" "$list" ${options[@]+"${options[@]}"}
     upstream+=("$job")
 }
 
@@ -449,6 +393,7 @@ check
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 out=$(realpath -m "$out")
+check_downloads
 find_cost
 if [ $dry = no ]; then
     mkdir -p "$out/jobs" 2> "$scratch/error" || die "$out: $(head -n 1 "$scratch/error"), expected a folder that can be written"
@@ -458,7 +403,7 @@ if [ $dry = no ]; then
 fi
 tell_jobs
 read_queue
-for experiment in $(experiments); do
+for experiment in "${experiments[@]}"; do
     submit_experiment "$experiment"
 done
 submit_figures

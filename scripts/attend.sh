@@ -2,30 +2,15 @@
 # shellcheck shell=bash
 #
 # A signal ends bash's `wait` early, and a child that ends just then loses its status (255, or the signal's own): where $signals is not
-# 0, what attend returns says nothing, and the question is what the program has completed. A launcher that is only starting loses a signal, or
+# 0, what attend returns says nothing, and the question is what the program has completed. A process that is only starting loses a signal, or
 # dies of it: it is sent again until the program ends.
-
-# mpirun misses a host that vanished after five intervals, a quarter later than the ranks do and after 25 seconds at the earliest; Open MPI's
-# default is 8 minutes. A time of 0 switches its keepalive off. What the environment says counts.
-keepalive_interval=5
-if [[ ${ORW_NODE_TIMEOUT:-} =~ ^0*([0-9]{1,5})$ ]]; then # the programs refuse what is no number
-    keepalive_interval=$((BASH_REMATCH[1] == 0 ? 0 : BASH_REMATCH[1] < 20 ? 5 : (BASH_REMATCH[1] + 3) / 4))
-fi
-export OMPI_MCA_oob_tcp_keepalive_time="${OMPI_MCA_oob_tcp_keepalive_time:-$((2 * keepalive_interval))}"
-export OMPI_MCA_oob_tcp_keepalive_intvl="${OMPI_MCA_oob_tcp_keepalive_intvl:-$((keepalive_interval ? keepalive_interval : 5))}"
-export OMPI_MCA_oob_tcp_keepalive_probes="${OMPI_MCA_oob_tcp_keepalive_probes:-3}"
-# Open MPI 5's launcher reads them under another prefix.
-export PRTE_MCA_oob_tcp_keepalive_time="${PRTE_MCA_oob_tcp_keepalive_time:-$OMPI_MCA_oob_tcp_keepalive_time}"
-export PRTE_MCA_oob_tcp_keepalive_intvl="${PRTE_MCA_oob_tcp_keepalive_intvl:-$OMPI_MCA_oob_tcp_keepalive_intvl}"
-export PRTE_MCA_oob_tcp_keepalive_probes="${PRTE_MCA_oob_tcp_keepalive_probes:-$OMPI_MCA_oob_tcp_keepalive_probes}"
 
 attended='' # process, or group with a minus before it
 asks=''     # the signal that asks it to stop
 nagger=''
-wrapper=() # words before the command, which --verbose does not show
 : "${signals:=0}"
 
-# attend USR1 LAUNCHER...: asked by that signal, like the drivers under a launcher that passes it on to its ranks.
+# attend USR1 COMMAND...: the command is asked to stop by that signal.
 # attend TERM COMMAND...: all processes of the command are ended. Nothing is started after a signal.
 attend() {
     local status=0 process
@@ -34,7 +19,7 @@ attend() {
     shift
     [ "${verbose:-no}" = no ] || printf '+ %s\n' "$(printf '%q ' "$@")" >&2
     [ "$asks" = USR1 ] || set -m # a process group of its own
-    ${wrapper[@]+"${wrapper[@]}"} "$@" &
+    "$@" &
     process=$!
     attended=$process
     [ "$asks" = USR1 ] || attended=-$process

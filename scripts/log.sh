@@ -1,4 +1,4 @@
-# log.sh - the stage `all` shows a line or two per stage, and on a terminal a progress bar. All else goes to OUT/log.txt. Sourced by reproduce.sh.
+# log.sh - the stage `all` shows a line or two per stage, and on a terminal the progress. All else goes to OUT/log.txt. Sourced by reproduce.sh.
 # shellcheck shell=bash disable=SC2154 # shares its variables with reproduce.sh
 
 log=''   # the file, while standard output and error are led there
@@ -9,6 +9,7 @@ open_log() {
     : 2> /dev/null >> "$out/log.txt" || return 0
     log=$out/log.txt
     echo "details: $log"
+    if [ -t 2 ] && ORW_TERMINAL=$(tty <&2); then export ORW_TERMINAL; fi # where the programs show their progress
     exec {shown_out}>&1 {shown_error}>&2
     exec >> "$log" 2>&1
     mark_log
@@ -43,14 +44,3 @@ say() {
 }
 
 new_warnings() { [ -z "$log" ] || since_mark | awk '/^warning: / { n++ } END { if (n) printf "; %d warning%s in the log", n, (n > 1 ? "s" : "") }'; }
-
-draw_bar() { # draw_bar DONE ALL
-    local filled='##############################'
-    [ -n "$log" ] && [ "$quiet" = no ] && [ -t "$shown_error" ] || return 0
-    printf '\r[%-30s] %s of %s runs\033[K' "${filled:0:30*$1/$2}" "$1" "$2" >&"$shown_error"
-}
-
-show_progress() { # show_progress DONE ALL
-    printf '%s of %s runs done\n' "$1" "$2" >&2
-    draw_bar "$@"
-}

@@ -1,11 +1,15 @@
 #!/bin/sh
-# profiles.sh [AND] - the names of the profiles in experiments/profiles.tsv: one a line, or, with a word, as in a sentence: "quick, evidence AND paper".
-# profiles.sh --seconds PROFILE EXPERIMENT - what its runs cost, in core-seconds; nothing where that is unknown.
-# profiles.sh --downloads PROFILE - what it needs fetched.
-awk -F '\t' -v and="${1:-}" -v profile="${2:-}" -v experiment="${3:-}" '
+# profiles.sh - the names of all profiles in experiments/profiles.tsv, one a line.
+# profiles.sh WORD - the four main ones, as in a sentence: "quick, evidence, paper WORD smoke".
+# profiles.sh --list - all, with core-hours, purpose and downloads.
+awk -F '\t' -v word="${1:-}" '
     /^#/ { next }
-    and == "--downloads" { if ($1 == profile) print $4; next }
-    and != "--seconds" { name[++n] = $1 }
-    $1 == profile { for (i = split($3, costs, " "); i > 0; i--) if (index(costs[i], experiment "=") == 1) print substr(costs[i], length(experiment) + 2) }
-    END { for (i = 1; i <= n; i++) printf "%s%s", name[i], and == "" || i == n ? "\n" : i == n - 1 ? " " and " " : ", " }
+    word == "" { print $1; next }
+    word != "--list" { if (++n <= 4) printf "%s%s", $1, n == 4 ? "\n" : n == 3 ? " " word " " : ", "; next }
+    !n++ { print "profile      core-hours  purpose" }
+    {
+        hours = 0
+        for (i = split($3, costs, /[ =]/); i > 0; i -= 2) hours += costs[i] / 3600
+        printf "%-12s " (hours < 10 ? "%10.1f" : "%10.0f") "  %s%s\n", $1, hours, $5, $4 == "" ? "" : " (downloads: " $4 ")"
+    }
 ' "$(dirname "$0")/../experiments/profiles.tsv"

@@ -3,14 +3,14 @@
 # the published configuration), stopped after its second evaluation, whose mean reward has to lie inside of what single published runs are
 # off by there: t s (1 + 1/n)^½ around their mean; of the theorems the learnt minimiser at α = 1, over two seeds. DIR: results/published.
 # Experiments on downloaded models take an hour to get that far; they are left out, as are those without such runs. Prints a line per experiment; status 1 where one lies outside.
-# BUILD: the programs. NP: ranks (default 2), never more than there are shards. KEEP=DIR keeps the runs there, and goes on with them when it is called again.
+# BUILD: the programs. NP: ranks (default 2), never more than a run can use. KEEP=DIR keeps the runs there, and goes on with them when it is called again.
 set -euo pipefail
 export LC_ALL=C
 unset CDPATH
 called_from=$PWD
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
-. scripts/downloads.sh
-. scripts/launch.sh
+tree='' own='' bin=${BUILD:-build}/bin
+. scripts/plan.sh
 . scripts/published.sh
 published=$PWD/results/published
 [ $# -eq 0 ] || case $1 in /*) published=$1 ;; *) published=$called_from/$1 ;; esac
@@ -30,7 +30,6 @@ finish() {
     [ -n "${KEEP-}" ] || rm -rf "$scratch"
 }
 trap finish EXIT
-prepare_launcher
 rm -rf "$scratch/published-tables"
 unpack_tables "$published/$profile" "$scratch/published-tables"
 
@@ -67,17 +66,12 @@ for list in "$scratch"/published-tables/*/runs.tsv; do
     done > "$scratch/$experiment.published"
     [ -n "$round" ] && [ "$(grep -c . "$scratch/$experiment.published")" -ge 2 ] || { leave_out; continue; }
 
-    config=$("$program" "$conf" --print-config)
-    if inputs_in <<< "$config" | grep -xF -f <(scripts/profiles.sh --downloads "$profile" | tr ' ' '\n' | grep .) > /dev/null; then
-        leave_out
-        continue
-    fi
-    ranks=$(fewest_shards <<< "$config")
-    [ "${ranks:-1}" -lt "${NP:-2}" ] || ranks=${NP:-2}
+    read_plan "$experiment" --run "$name" || die "$experiment: ${plan[message]}"
+    [ -z "${plan[downloads]}" ] || { leave_out; continue; }
+    ranks=$((plan[ranks] < ${NP:-2} ? plan[ranks] : ${NP:-2}))
 
     # As long as it was published with: a shorter run could have another rate. A signal ends it at a round's end, with a checkpoint.
-    # shellcheck disable=SC2046,SC2086
-    ${MPIRUN:-mpirun $(mpirun_options)} -n "${ranks:-1}" "$program" "$conf" --out "$scratch" --run "$name" > "$scratch/$experiment.log" 2>&1 &
+    "$program" "$conf" --jobs "$ranks" --out "$scratch" --run "$name" > "$scratch/$experiment.log" 2>&1 &
     job=$!
     file=$(printf '%s' "$scratch/$experiment/runs/$name/run.h5") value=''
     while [ -z "$value" ]; do
@@ -99,7 +93,7 @@ list=$scratch/published-tables/theory/minimiser.tsv
 if [ -f "$list" ]; then
     conf=experiments/theory/$profile.conf
     [ -f "$conf" ] && [ -x "$build/bin/theory" ] || die "$conf, $build/bin/theory: missing, expected the experiment and its program"
-    seeds=$("$build/bin/theory" "$conf" --print-config | sed -n 's/^seeds = //p' | tr ',' '\n' | grep -c .)
+    seeds=$(value_at "${list%/*}/verdicts.tsv" seeds 1)
     "$build/bin/theory" "$conf" --out "$scratch" --set theory.tests=T3 --set theory.seeds=1,2 > "$scratch/theory.log" 2>&1 &
     job=$!
     wait $job || [ $? -eq 1 ] || die "theory: $(tail -n 1 "$scratch/theory.log")"

@@ -31,6 +31,6 @@ stage_check() {
     fi
     begin check "$(cores)"
     prepare_python
-    attend TERM make --no-print-directory -j "$(cores)" BUILD="$BUILD" CFLAGS_EXTRA="$(compiler_flags)" check
+    attend TERM make --no-print-directory -j "$current_ranks" BUILD="$BUILD" CFLAGS_EXTRA="$(compiler_flags)" check
     finish
 }

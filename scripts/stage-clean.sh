@@ -4,10 +4,11 @@
 # What runs of other settings were moved to; none of them while a program is at work there.
 clean_replaced() {
     local folder lock name count=0
+    [ -z "$own" ] || read_plan "$profile" || true
     for folder in "$out"/*/; do
         name=$(basename "$folder")
         [ -d "$folder" ] || continue
-        [ -d "${tree}experiments/$name" ] || [ "$name" = "${own:+$(experiments)}" ] || continue # what others keep there is theirs
+        [ -d "${tree}experiments/$name" ] || [ "$name" = "${own:+${plan[name]-$profile}}" ] || continue # what others keep there is theirs
         [ -z "$only" ] || [ "$only" = "$name" ] || continue
         exec {lock}<> "$folder/.lock" || die "$folder: cannot be written"
         flock -n "$lock" || [ $? -ne 1 ] || die "$folder: a program is at work there; expected it to have ended"

@@ -8,56 +8,43 @@ outcome=''
 
 # Of the machine, or as many of them as this job may use; nproc alone obeys OMP_NUM_THREADS, which is about something else.
 cores() { env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc; }
-now() { date +%s.%N; }
-since() { awk -v a="$1" -v b="$(now)" 'BEGIN { printf "%.1f", b - a }'; }
-human() {
-    awk -v s="$1" 'BEGIN {
-        if (s < 90) printf "%.0f s", s; else if (s < 5400) printf "%.0f min", s / 60; else if (s < 172800) printf "%.1f h", s / 3600;
-        else printf "%.0f days", s / 86400 }'
+read_clock() { clock=${EPOCHREALTIME:-$SECONDS.000000} clock=$((10#${clock/[.,]/} / 100000)); } # in tenths of a second
+human() { # human SECONDS
+    if [ "$1" -lt 90 ]; then echo "$1 s"
+    elif [ "$1" -lt 5400 ]; then echo "$((($1 + 30) / 60)) min"
+    elif [ "$1" -lt 172800 ]; then echo "$((($1 + 180) / 3600)).$((($1 + 180) / 360 % 10)) h"
+    else echo "$((($1 + 43200) / 86400)) days"; fi
 }
 
-# How many of its profile's runs an experiment makes with the options given, as a factor; 1 where there are none or nobody can tell.
-share_of_runs() {
-    local program=$bin/${1%%-*} conf=${tree}experiments/$1/$profile.conf all asked
-    if [ ${#options[@]} -eq 0 ] || [ ! -x "$program" ]; then echo 1; return; fi
-    all=$( ("$program" "$conf" --runs 2> /dev/null || true) | grep -c . || true)
-    asked=$( ("$program" "$conf" "${options[@]}" --runs 2> /dev/null || true) | grep -c . || true)
-    awk -v all="$all" -v asked="$asked" 'BEGIN { print (all && asked ? asked / all : 1) }'
-}
-
-# expected STAGE CORES: its seconds from nothing. experiments/profiles.tsv has the core-seconds of the runs.
-expected() {
+# expect STAGE CORES: sets $seconds, what it takes from nothing; empty where that is unknown.
+expect() {
     case $1 in
-        setup) echo 60 ;;
-        build) echo $((120 / $2 + 1)) ;;
-        check) echo $((1800 / $2)) ;;
-        rerun) echo $((730 / $2)) ;;
-        figures) echo 15 ;;
-        run/*)
-            "$root/scripts/profiles.sh" --seconds "$profile" "${1#run/}" |
-                awk -v share="$(share_of_runs "${1#run/}")" -v np="$2" '{ print share * $1 / np } END { if (!NR) print "unknown" }' ;;
-        *) echo 1 ;;
+        setup) seconds=60 ;;
+        build) seconds=$((120 / $2 + 1)) ;;
+        check) seconds=$((1800 / $2)) ;;
+        rerun) seconds=$((730 / $2)) ;;
+        figures) seconds=15 ;;
+        run/*) seconds=${run_seconds[${1#run/}]-} seconds=${seconds:+$((seconds / $2))} ;;
+        *) seconds=1 ;;
     esac
 }
 
 # What everything that was asked for takes from nothing.
 say_total() {
-    local stage names=() total about=about
-    for stage in "${stages[@]}"; do
-        # shellcheck disable=SC2207 # names of experiments are words
-        case $stage in
-            all)
-                through_orw || names+=(setup build)
-                names+=(data $(experiments | sed 's,^,run/,') figures) ;;
-            run) names+=($(experiments | sed 's,^,run/,')) ;;
-        esac
+    local stage names=() seconds total=0 about=about
+    [[ -z $own && ${#experiments[@]} -gt 0 && " ${stages[*]} " =~ \ (all|run)\  ]] || return 0
+    if [[ " ${stages[*]} " == *" all "* ]]; then
+        names=(data figures)
+        through_orw || names+=(setup build)
+    fi
+    for stage in ${names[@]+"${names[@]}"} "${experiments[@]/#/run/}"; do
+        [[ $stage != run/* ]] || plan_experiment "${stage#run/}" || true # its program may be out of date
+        expect "$stage" "$np"
+        total=$((total + seconds))
     done
-    [ ${#names[@]} -gt 0 ] && [ -z "$own" ] || return 0
-    [ "${np:-$(cores)}" -le 16 ] || about='at least' # a sweep has no more runs than it has
-    total=$(for stage in "${names[@]}"; do expected "$stage" "${np:-$(cores)}"; done |
-        awk '$1 != "unknown" { sum += $1 } END { printf "%.0f", sum }')
+    [ "$np" -le 16 ] || about='at least' # a sweep has no more runs than it has
     [ "$total" -eq 0 ] || printf 'profile %s on %s ranks: %s %s in all (experiments/profiles.tsv), less for what is already there\n' \
-        "$profile" "${np:-$(cores)}" "$about" "$(human "$total")"
+        "$profile" "$np" "$about" "$(human "$total")"
 }
 
 begin() { # begin STAGE RANKS
@@ -65,10 +52,11 @@ begin() { # begin STAGE RANKS
     go_on
     current=$1
     current_ranks=$2
-    started=$(now)
+    read_clock
+    started=$clock
     outcome="done"
-    seconds=$(expected "$1" "$2")
-    if [ "$seconds" = unknown ]; then
+    expect "$1" "$2"
+    if [ -z "$seconds" ]; then
         say "== $1"
     else
         say "== $1: about $(human "$seconds"), less for what is already there"
@@ -78,10 +66,11 @@ begin() { # begin STAGE RANKS
 # Prints what the stage took and appends it to times.tsv (which the report shows).
 finish() {
     local seconds
-    seconds=$(since "$started")
+    read_clock
+    seconds=$(((clock - started) / 10)).$(((clock - started) % 10))
     say "== $current: $outcome, $seconds s$(new_warnings)"
     mark_log
-    case $current in check | verify | rerun | clean) ;; *) mkdir -p "$out" 2> /dev/null || true ;; esac
+    case $current in check | verify | rerun | clean) ;; *) [ -d "$out" ] || mkdir -p "$out" 2> /dev/null || true ;; esac
     if [ -w "$out" ]; then
         [ -f "$out/times.tsv" ] || printf '# when\tstage\tprofile\tranks\tseconds\toutcome\n' > "$out/times.tsv"
         printf '%s\t%s\t%s\t%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$current" "$profile" "$current_ranks" "$seconds" \

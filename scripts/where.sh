@@ -49,5 +49,3 @@ take_configuration() { # take_configuration FILE
     profile=$(basename "$own" .conf)
     profile=${profile//[!A-Za-z0-9_]/_}
 }
-
-name_of_experiment() { sed -n '/^\[experiment\]/,/^\[/s/^name = //p'; } # in what --print-config prints

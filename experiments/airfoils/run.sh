@@ -30,12 +30,9 @@ while [ $# -gt 0 ]; do
 done
 out=${out:-results/airfoils}
 
-# shellcheck source=scripts/launch.sh
-. "$root/scripts/launch.sh"
 for need in xfoil=xfoil gnuplot=gnuplot-nox python3=python3-venv cc=gcc; do
     command -v "${need%=*}" > /dev/null || die "${need%=*}: not found, expected it on the PATH (Debian, Ubuntu: apt-get install ${need#*=})"
 done
-[ "$ranks" = 1 ] || need_launcher
 # The source tree's program, or the installation's.
 orw=$(cd "$root" && realpath -m "${BUILD:-build}/bin/orw")
 [ -x "$orw" ] || orw=$(realpath -m "$root/../../bin/orw")
@@ -62,13 +59,8 @@ if [ ! -f airfoils.csv ] || [ "$made_by" != "$(cat airfoils.made-by 2> /dev/null
     echo "$made_by" > airfoils.made-by
 fi
 
-launcher=()
-if [ "$ranks" != 1 ]; then
-    prepare_launcher
-    read -ra launcher <<< "${MPIRUN:-mpirun $(mpirun_options)} -n $ranks"
-fi
 [ $conf = airfoils ] || "$orw" run "$here/airfoils.conf" --out . --stage base
-${launcher[@]+"${launcher[@]}"} "$orw" run "$here/$conf.conf" --out .
+"$orw" run "$here/$conf.conf" --out . --jobs "$ranks"
 venv/bin/python code/judge.py "$orw" "$here/$conf.conf"
 (cd $name && gnuplot "$here/airfoils.gp")
 printf '\n%s: results.tsv, seeds.tsv, airfoils.png\n' "$out/$name"

@@ -68,7 +68,7 @@ page() {
 }
 profiles() {
     printf '| profile | core-hours | purpose | downloads |\n|---|---|---|---|\n'
-    awk -F '\t' '!/^#/ {
+    awk -F '\t' '!/^#/ && ++n <= 4 {
         hours = 0
         for (i = split($3, costs, /[ =]/); i > 0; i -= 2) hours += costs[i] / 3600
         gsub(/[^ ]+/, "`&`", $4)

@@ -6,6 +6,7 @@ needs bash flock
 here=$PWD
 mkdir -p fake build/bin
 PATH=$here/fake:$PATH
+export SCHEDULER="$BUILD/bin/finetune"
 BUILD=$here/build
 export PATH BUILD here
 for variable in ORW_PARTITION ORW_ACCOUNT ORW_RANKS ORW_RANKS_PER_NODE ORW_TIME ORW_WARNING ORW_RESTARTS ORW_AT_ONCE ORW_SBATCH ORW_LAUNCH; do
@@ -90,15 +91,33 @@ if [ -e "$here/broken" ]; then # as MPI does where it cannot start, or worse
 fi
 for word in "$@"; do
     case $word in
-        --print-config) printf '[parallel]\nshards = 4\n\n[sweep]\nseeds = %s\n\n[solver]\nsteps = %s\n' "$(wc -l < "$here/runs")" "$(cat "$here/steps")"; printf '%b' "${more_keys:-}"; exit ;;
-        --runs) cat "$here/runs"; exit ;;
-        --cost) cat "$here/cost"; exit ;;
+        --jobs) . "$ORW_ROOT/tests/stub-driver.sh" ;;
+        --plan) planning=yes ;;
+        --cost) costing=yes ;;
         --complete) asked=yes ;;
         sweep.orw=* | sweep.seeds=*) sweep=$sweep$word ;;
         rewards) sweep=models ;;
         pretrain.wrong=*) echo "orw: error: --set: unknown key 'pretrain.wrong'" >&2; exit 2 ;;
     esac
 done
+row() { # row STAGE NAME-IN-complete REFERENCE OPTIONS
+    grep -q -x -e "$2" "$here/complete" && state=complete || state=missing
+    printf 'target_image\t%s\tjob\t%s\t-\t%s\t4\t-\t%s\t%s\t%s\t%s\ttarget_image%s\n' "$1" $state "${useful:-4}" "${lacking:--}" "$3" "$steps" "$4" \
+        "${costing:+$(sed -n "$((rows + 1))p" "$here/cost" 2> /dev/null)}"
+    rows=$((rows + 1))
+}
+if [ -n "$planning" ]; then
+    read -r steps < "$here/steps"
+    [ -z "$costing" ] || [ -e "$here/cost" ] || echo "warning: the plan lacks costs" >&2
+    row models models - '--stage rewards'
+    while read -r line; do
+        name=
+        for word in $line; do case $word in sweep.orw=* | sweep.seeds=*) name=$name$word ;; esac; done
+        case $word in */*) reference=${word%alpha*} ;; *) reference=base ;; esac
+        row finetune "$name" "$reference" "$line"
+    done < "$here/runs"
+    exit
+fi
 [ "${asked:-}" != yes ] || { grep -q -x -e "$sweep" "$here/complete" || exit 3; exit 0; }
 echo "$*" >> "$here/worked"
 if [ -e "$here/waits" ]; then
@@ -111,13 +130,7 @@ exit "$(cat "$here/status")"
 END
 cat > build/bin/theory << 'END'
 #!/bin/sh
-for word in "$@"; do
-    case $word in
-        --print-config) printf '[parallel]\nshards = 16\n'; exit ;;
-        --runs) exit ;;
-        --complete) exit 3 ;;
-    esac
-done
+. "$ORW_ROOT/tests/stub-driver.sh"
 END
 chmod +x fake/* build/bin/*
 line() { printf -- '--set sweep.orw=%s --set sweep.offline= --set sweep.seeds=%s\n' "$1" "$2"; }
@@ -159,19 +172,10 @@ is "$status $(inherited "$outer")" "0 " "jobs inherit nothing that describes the
 is "$(inherited "$settings")" "$settings" "but the user's settings"
 forget
 
-# ---- mpirun's keepalive follows ORW_NODE_TIMEOUT
-
-keepalive() { # keepalive TIMEOUT: interval, probes and idle time, for Open MPI 4 and 5
-    env -i PATH="$PATH" ORW_NODE_TIMEOUT="$1" bash -euc ". '$ORW_ROOT/scripts/attend.sh'; env" | sort | sed -n 's/.*_keepalive_.*=//p' | paste -sd ' '
-}
-is "$(keepalive '')" "5 3 10 5 3 10" "by default mpirun misses a host after 25 seconds"
-is "$(keepalive 600)" "150 3 300 150 3 300" "never before the ranks do"
-is "$(keepalive 0)" "5 3 0 5 3 0" "and not at all with a timeout of 0"
-
 # ---- the cost comes first
 
-# Of each job: core-seconds, seconds on each rank, longest piece and update, MiB per rank, scores not counted, MiB per node.
-cost() { printf '# job\nmodels\t3600\t0\t1\t1\t100\t0\nrun\t360000\t900\t%s\t%s\t1000\t%s\t%s\n' "$1" "$2" "$3" "${4:-0}" > cost; }
+# Of each job: core-seconds, seconds on each rank, longest piece and update, MiB per rank, scores not counted, MiB per node, gradients.
+cost() { printf '\t3600\t0\t1\t1\t100\t0\t0\t0\n\t360000\t900\t%s\t%s\t1000\t%s\t%s\t0\n' "$1" "$2" "$3" "${4:-0}" > cost; }
 asks() { # asks MEMORY NAME OPTION...
     memory=$1 name=$2
     shift 2
@@ -181,7 +185,7 @@ asks() { # asks MEMORY NAME OPTION...
 }
 cost 10 10 0
 asks "--mem-per-cpu=1628M --mem-per-cpu=1628M" "models and runs ask for the estimate and half as much again"
-like "$(printf '%s\n' "$out" | sed -n 2p)" "^# target_image  *2  *4  *102  *25.2 h  *1000$" "jobs, ranks, core-hours, the longest job, memory"
+like "$(printf '%s\n' "$out" | sed -n 2p)" "^# target_image  *2  *4  *102  *25.3 h  *1000$" "jobs, ranks, core-hours, the longest job, memory"
 ORW_SBATCH=--mem=1G asks "--mem=1G --mem=1G --mem=1G" "the site's own request wins"
 printf 'long* a 32 8000\n' > nodes
 for option in --cpus-per-task=8 '-c2 --mem-bind=local --exclusive=user -c 8'; do
@@ -210,14 +214,14 @@ fails "takes 300 s, expected less than the 300 s of ORW_WARNING" "a piece that c
 ORW_TIME=2-00 asks "--mem-per-cpu=1628M --mem-per-cpu=1628M" "unless the job ends before its limit"
 cost 10 1000 0
 fails "takes 500 s" "an update goes by the ranks" submit --ranks 2
+cost 10 2000 0
+ORW_TIME=1:00:00 useful=64 fails "takes 500 s" "but no more of them than shards" submit --ranks 64
 echo 'long* 4:00:00' > limit
 fails "ORW_TIME: found '08:00:00', expected at most the partition's 4.0 h" "more time than the partition gives" submit
 rm limit cost
 asks "" "an estimate that fails"
 like "$out" "cost failed, so no memory is asked for: .*cost" "is said to"
-more_keys='[parallel]\npiece = 2\n' run submit --ranks 32
-like "$(call 1)" "ntasks=4 " "pieces of samples need no more ranks than shards"
-forget
+lacking="one two" fails "none of one two; .*data/fetch" "all missing downloads are named" submit
 
 # ---- refusals: one line, status 2, nothing touched
 
@@ -235,19 +239,15 @@ fails "/dev/null/out: .*expected a folder" "no folder for the results" bash "$OR
 touch no-squeue
 fails "squeue: .*Unable to contact" "SLURM does not answer" submit
 rm -r no-squeue out
-for question in --print-config --runs --complete; do
-    for answer in 0 1 134; do
-        [ "$answer:$question" != 0:--complete ] || continue # that is an answer
-        [ "$answer:$question" != 0:--runs ] || continue     # so is that: a driver without a sweep
-        echo $question > broken
-        echo $answer > broken-status
-        fails "target_image: no answer to .*$question" "$question: nothing, status $answer" submit
-    done
+echo --plan > broken
+for answer in 0 1 134; do
+    echo $answer > broken-status
+    fails "target_image: no answer to --plan" "no plan, status $answer" submit
 done
 touch says
 echo 1 > broken-status
 fails "target_image: orte_init failed" "what the program said last is passed on" submit
-rm -r broken broken-status says out
+rm broken broken-status says
 [ ! -e out ] && [ ! -e calls ]
 report $? "nothing was written, nothing submitted"
 
@@ -262,9 +262,7 @@ if ! PATH=${PATH#*:} command -v sbatch > /dev/null; then
     is "$status:$(printf '%s\n' "$out" | grep -c '^sbatch ')" 0:3 "also where there is no SLURM"
 fi
 
-for case in '64 reward = python:f.py' '64 [reward]\npiece = 2' '4 [run.a]\nreward = python:f.py'; do
-    is "$(more_keys=${case#* } submit --ranks 64 --dry-run | grep -c -e "--ntasks=${case%% *} ")" 2 "ranks beyond the shards only where they score: ${case%% *}"
-done
+is "$(useful=48 submit --ranks 64 --dry-run | grep -c -e "--ntasks=48 ")" 2 "as many ranks as the plan has a use for"
 
 # ---- the chain
 
@@ -293,12 +291,6 @@ is "$status:$(calls)" 0:5 "the sweep has grown: an array and figures more"
 is "$(cat "$(call 4 | sed 's/.* //')")" "$(line 0 2)" "for the new run alone"
 like "$(call 4)" "--dependency=afterok:101 " "which waits for the models in the queue"
 like "$(call 5)" "--dependency=afterok:101:104,afterany:102:103 " "figures once more, after the others, of which some run may have failed"
-
-cp runs shorter
-sed -i 's/^/--set sweep.raft= /' runs
-run submit
-mv shorter runs
-is "$status:$(calls)" 0:5 "another method, whose list every line empties now: the runs in the queue are known all the same"
 
 # ---- what is complete
 
@@ -395,6 +387,8 @@ attempt 2 RUNNING
 is "$status:$(cat requeued 2> /dev/null)" "2:" "an error ends the job"
 attempt 75 RUNNING
 is "$status:$(cat requeued)" "75:requeue 7" "interrupted: requeued"
+attempt 76 RUNNING
+is "$status:$(cat requeued)" "75:requeue 7" "a node was lost: requeued"
 attempt 75 PENDING
 is "$status:$(cat requeued 2> /dev/null)" "75:" "pre-empted: SLURM has done so"
 attempt 75 CANCELLED

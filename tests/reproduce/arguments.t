@@ -6,6 +6,8 @@ is $? 0 "--help succeeds"
 for word in setup build data run figures all check clean --profile --np --only --out --yes; do
     like "$help" "^  $word" "--help explains $word"
 done
+unlike "$help" "fashion" "it names the main profiles alone"
+is "$("$ORW_ROOT/reproduce.sh" --list-profiles | awk 'NR > 1 { print $1 }')" "$(grep -v '^#' "$ORW_ROOT/experiments/profiles.tsv" | cut -f 1)" "--list-profiles names all"
 
 refuses() { # refuses PATTERN ARGUMENT...
     pattern=$1
@@ -20,7 +22,7 @@ refuses "unknown stage frobnicate" frobnicate
 refuses "unknown stage frobnicate" data frobnicate
 refuses "unknown option --colour" --colour
 refuses "unknown option --colour" --colour=red
-refuses "profile.*'huge'.*quick, evidence, paper, .* or " --profile huge
+refuses "profile.*'huge'.*quick, evidence, paper or smoke.*--list-profiles" --profile huge
 refuses "no results there" figures --profile release --out "$PWD/nowhere" # any profile that there is a file of
 refuses "profile.*''" --profile=
 refuses "np.*'0'" --np 0

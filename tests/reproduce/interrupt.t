@@ -1,9 +1,10 @@
-# interrupt.t - Ctrl-C, which a terminal sends to the launcher as well: reproduce.sh asks for a checkpoint, waits for it, and ends with 130.
+# interrupt.t - Ctrl-C: reproduce.sh asks for a checkpoint, waits for it, and ends with 130.
 # shellcheck disable=SC2016 # Perl's variables
 . "$ORW_ROOT/tests/tap.sh"
 needs mpirun setsid perl
 head -c 4 "$(command -v mpirun)" | grep -aq ELF || skip_all "mpirun is a script"
 
+export SCHEDULER="$BUILD/bin/finetune"
 unset BUILD MPIRUN SLURM_JOB_ID PBS_JOBID LSB_JOBID
 mkdir -p tree/experiments/toy tree/build/bin
 cp -r "$ORW_ROOT/reproduce.sh" "$ORW_ROOT/scripts" tree
@@ -14,9 +15,10 @@ cd tree || exit 2
 # Once asked, the driver needs $SAVING tenths of a second for its checkpoint. It has the runs $RUNS.
 cat > build/bin/toy <<'END'
 #!/bin/sh
+USEFUL=1
+[ -n "$RUNS" ] || USEFUL=2
+. "$ORW_ROOT/tests/stub-driver.sh"
 case "$*" in
-    *--print-config*) echo 'shards = 1'; exit ;;
-    *--runs*) printf '%s\n' $RUNS; exit ;;
     *--complete*) exit 3 ;;
     *--stage*) exit ;;
 esac
@@ -41,9 +43,10 @@ job=''
 trap '[ -z "$job" ] || kill -s KILL -- "-$job"; exit 130' INT TERM HUP
 press() { kill -s INT -- "-$job"; }
 
-for processes in 1 2; do
-    runs='' where='under mpirun'
-    [ $processes = 1 ] || runs='one two' where='side by side'
+processes=2
+for runs in '' 'one two'; do
+    where='under mpirun'
+    [ -z "$runs" ] || where='side by side'
     begin $processes 15 "$runs"
     press
     wait $job
@@ -63,15 +66,12 @@ done
 mkdir site
 printf '#!/usr/bin/env bash\nmpirun "$@"\nexit\n' > site/mpirun
 chmod +x site/mpirun
-export MPIRUN
-for MPIRUN in 'timeout 600 mpirun' site/mpirun; do
-    begin 1 600 ''
-    rank=$(echo begun.*)
+export MPIRUN OMPI_MCA_rmaps_base_oversubscribe=1 PRTE_MCA_rmaps_default_mapping_policy=:oversubscribe
+for MPIRUN in 'timeout 600 mpirun' 'site/mpirun'; do
+    begin 2 3 ''
     press
     wait $job
-    status=$?
-    for _ in $(seq 200); do grep -qs '^State:.[RSD]' "/proc/${rank#*.}/status" || break; sleep 0.1; done
-    is "$status $(grep -s '^State:.[RSD]' "/proc/${rank#*.}/status")" "130 " "$MPIRUN: status 130, and the rank ends"
+    is "$? $(count checkpoint)" "130 2" "$MPIRUN: status 130, after the checkpoints"
 done
 
 done_testing

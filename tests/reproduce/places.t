@@ -12,7 +12,7 @@ cd "$tree" || exit 2
 : > experiments/toy/smoke.conf
 cat > build/bin/toy <<'END'
 #!/bin/sh
-case "$*" in *--print-config*) printf '[parallel]\nshards = 1\n'; exit ;; esac
+case "$*" in *--plan*) printf 'toy\tall\tall\tmissing\t-\t1\t1\t-\t-\t-\t0\t-\ttoy\n'; exit ;; esac
 mkdir -p "$3/toy"
 echo result >> "$3/toy/run.h5"
 END
@@ -132,7 +132,6 @@ site=$ORW_ROOT/jobs/site.conf
 mkdir fake
 for program in sbatch squeue sinfo scancel; do printf '#!/bin/sh\n' > fake/$program; done
 chmod +x fake/*
-printf '#!/bin/sh\ncase "$*" in *--print-config*) printf "[parallel]\\nshards = 1\\n" ;; *--complete*) exit 3 ;; esac\n' > build/bin/toy
 submit() { run env PATH="$PWD/fake:$PATH" jobs/submit.sh smoke --dry-run; }
 cp "$site" jobs/site.conf
 submit

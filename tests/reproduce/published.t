@@ -272,10 +272,11 @@ is "$(rule 2,2,2,3 2,2,2,3) $(rule 2,2,2,3 2.1,2.1,2.1,3)" "agrees differs" "num
 
 # One number of each experiment again, by a program that stops where it is asked to.
 mkdir -p again/bin
+export SCHEDULER="$BUILD/bin/finetune"
 HERE=$PWD export HERE
 cat > again/bin/target_image <<'END'
 #!/bin/sh
-for a; do [ "$a" != --print-config ] || { printf '[sweep]\norw = 0,0.3\noffline = 0\nseeds = 1,2,3\n[base]\ninit = %s\n' "${BASE:-none}"; exit; }; done
+. "$ORW_ROOT/tests/stub-driver.sh"
 printf '%s\n' "$*" > "$HERE/arguments"
 while [ $# -gt 0 ]; do [ "$1" != --out ] || out=$2; shift; done
 mkdir -p "$out/target_image/runs/orw-alpha0-seed1"
@@ -300,11 +301,11 @@ cp -R public/standard public/evidence
 rerun 0.968
 is "$status $(printf '%s' "$out" | cut -f 5)" "0 inside" "a profile with downloads: an experiment without any runs again"
 rm arguments
-export BASE=ddpm-cifar10
+export DOWNLOADS=ddpm-cifar10
 rerun 0.972
 is "$status $out" "0 target_image${tab}not run again: ./reproduce.sh --profile evidence --only target_image" "one on a downloaded model is left out, which is said"
 is "$(cat arguments 2> /dev/null)" "" "and is not started"
-unset BASE
+unset DOWNLOADS
 mkdir regularised
 tar -xzf public/evidence/target_image.tar.gz -C regularised
 sed -i "/${tab}orw${tab}0${tab}/d" regularised/target_image/runs.tsv

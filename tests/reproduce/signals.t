@@ -2,6 +2,7 @@
 # jobs/common.sh likewise (tests/jobs/submit.t). The driver and the launcher are stand-ins.
 . "$ORW_ROOT/tests/tap.sh"
 
+export SCHEDULER="$BUILD/bin/finetune"
 unset BUILD
 tree=$PWD/tree
 mkdir -p "$tree/data" "$tree/experiments/toy" "$tree/build/bin"
@@ -14,7 +15,7 @@ case $tree in *' '*) skip_all "the scratch folder's name has blanks" ;; esac
 # The driver, which works in steps of a tenth of a second, saves after each and stops there when it was asked to.
 cat > build/bin/toy <<'END'
 #!/bin/sh
-case "$*" in *--print-config*) printf '[parallel]\nshards = 1\n'; exit ;; esac
+. "$ORW_ROOT/tests/stub-driver.sh"
 case "$*" in *--complete*) [ "$(cat "$3/toy/step" 2> /dev/null)" = 20 ] || exit 3; exit ;; esac
 trap 'asked=yes' USR1
 mkdir -p "$3/toy"
@@ -109,6 +110,9 @@ for signal in TERM USR1; do
     done
     is "$odd" "" "SIG$signal at moments from its start on"
 done
+
+is "$(grep -E '\$\([^(].*\$\([^(]' reproduce.sh scripts/stage-*.sh scripts/plan.sh scripts/log.sh "$ORW_ROOT/jobs/common.sh")" "" \
+    "no command has two substitutions: bash 5.2 dies of a trapped signal during the first"
 
 # when all is done
 rm -rf results

@@ -2,6 +2,7 @@
 # what each stage does, and that it does nothing the second time.
 . "$ORW_ROOT/tests/tap.sh"
 
+export SCHEDULER="$BUILD/bin/finetune"
 unset BUILD # the default: build below the tree
 tree="$PWD/a tree"
 mkdir -p "$tree/data" "$tree/experiments/toy" "$tree/build/bin" bin
@@ -34,7 +35,8 @@ like "$found" "data/SHA256SUMS: missing" "and names it"
 # run
 cat > build/bin/toy <<'END'
 #!/bin/sh
-case "$*" in *--print-config*) printf '[parallel]\nshards = 1\n'; exit ;; esac
+USEFUL=1
+. "$ORW_ROOT/tests/stub-driver.sh"
 echo "$RANKS $*" >> calls
 [ ! -f broken ] || exit 2
 case "$*" in *--complete*) [ -f "$3/toy/run.h5" ]; exit ;; esac
@@ -65,8 +67,8 @@ is "$(cat calls)" "1 experiments/toy/smoke.conf --out $tree/results/smoke" "with
 like "$found" "^== run/toy: done" "and says that it did something"
 found=$(reproduce run --profile smoke --np 3 --only toy)
 like "$(tail -n 1 calls)" "^1 " "--np asks for more ranks than there are shards: no process is started that would have none"
-like "$found" "^run/toy: on 1 ranks, as many as it has shards" "and that is said"
-sed -i 's/shards = 1/shards = 8/' build/bin/toy
+like "$found" "^run/toy: on 1 ranks" "and that is said"
+sed -i 's/USEFUL=1/USEFUL=8/' build/bin/toy
 reproduce run --profile smoke --np 3 --only toy > /dev/null
 like "$(tail -n 1 calls)" "^3 " "--np reaches the launcher as it is"
 unset OMP_NUM_THREADS
@@ -101,16 +103,20 @@ rm -r late experiments/toys build/bin/toys
 sed -i "/^smoke/s/target_image=/toy=$((7200 * $(env -u OMP_NUM_THREADS nproc))) &/" experiments/profiles.tsv
 like "$(reproduce run --profile smoke)" "^profile smoke on .* ranks: about 2.0 h in all" "at the start it says what all of it takes"
 cp build/bin/toy toy.kept
-sed -i '2i case "$*" in *seeds=1*--runs*) echo run; exit ;; *--runs*) printf "run\\nrun\\nrun\\nrun\\n"; exit ;; esac' build/bin/toy
+sed -i '2i case "$*" in *seeds=1*) RUNS=a ;; *) RUNS="a b c d" ;; esac' build/bin/toy
 like "$(reproduce run --profile smoke --set seeds=1)" "^== run/toy: about 30 min" "a part of the runs takes a part of it"
 mv toy.kept build/bin/toy
+cp -r experiments/toy experiments/toy-more
+like "$(export DOWNLOADS='one two' && reproduce run --profile smoke | sed '/^== run/q')" "^toy needs downloads .* one two$" "downloads are named before any experiment runs"
+rm -r experiments/toy-more
 
 # Open MPI's own launcher
 if mpirun --version 2> /dev/null | grep -q 'Open MPI'; then
     cp build/bin/toy toy.kept
     cat > build/bin/toy <<'END'
 #!/bin/sh
-case "$*" in *--print-config*) printf '[parallel]\nshards = 2\n'; exit ;; esac
+USEFUL=2
+. "$ORW_ROOT/tests/stub-driver.sh"
 env > "environment.$OMPI_COMM_WORLD_RANK"
 if [ -f dies ]; then
     [ "$OMPI_COMM_WORLD_RANK" = 0 ] || kill -9 $$

@@ -87,15 +87,7 @@ fails "'a frog' names 0 classes" "a prompt that the probe cannot judge" \
     tune --set 'base.prompts=a dog | a frog' --set evaluate.metrics=prompts --set "dino.model=$judge" --set dino.probe=probe.json --out no
 fails "expected a model with prompts" "a model without prompts" tune --set reward=brightness --set evaluate.metrics=prompts --set "dino.model=$judge" --out plain
 
-# ---- reproduce.sh, where the first experiment has no program, and the tool misses two downloads
-mkdir -p bare/bin && ln -s "$BUILD/bin/steering" bare/bin
-cat > bare/bin/orw <<'END'
-#!/bin/sh
-case $2 in siglip-base | dinov2-small) echo "data/fetch $2" ;; esac
-END
-chmod +x bare/bin/orw
-run env BUILD="$PWD/bare" "$ORW_ROOT/reproduce.sh" run --profile paper --out "$PWD/early"
-like "$out" "^steering needs downloads .* of dinov2-small siglip-base$" "downloads are named before any experiment runs"
-opened() { tune --set reward=brightness --print-config "$@" | bash -c '. "$ORW_ROOT/scripts/downloads.sh" && inputs_in' | grep -c -F "$encoder"; }
+# ---- downloads
+opened() { tune --set reward=brightness --set clip.model=siglip-base --plan --out nowhere "$@" | sed -n 2p | cut -f 8 | grep -c siglip-base; }
 is "$(opened) $(opened --set 'base.prompts=a dog | a cat')" "0 1" "base.prompts makes clip.model one of them, whatever the reward"
 done_testing
