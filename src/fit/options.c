@@ -97,6 +97,15 @@ const orw_option orw_finetune_options[] = {
     {"finetune.relabel", ORW_BOOL, "", "false", 0, 0, NULL,
      "with prompts and a minibatch: every sample is scored under every prompt, and teaches those that it fits",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"weight.target_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
+     "choose tau in each round so that the effective sample size of the weights is this share of the batch, whatever "
+     "the reward's scale; try 0.7. Weights then have mean 1, and weight.tau only matters if it is 0, for no reward. 0: "
+     "off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.target_distance", ORW_REAL, "", "0", 0, 1e9, NULL,
+     "adjust alpha after each round, between 0.1 and 100 times the run's, so that the velocity distance in training "
+     "(loss_w2) approaches this value. 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     TIME_OPTIONS("finetune", ORW_STAGE_FINETUNE, "distribution of t in the loss (the W2 bound assumes uniform)"),
     OPTIMISER_OPTIONS("finetune", ORW_STAGE_FINETUNE, "4e-4", "0", "1", "0", "0.999", "1"),
     {"finetune.optimiser", ORW_CHOICE, "", "adamw", 0, 0, "adamw|muon",

@@ -146,6 +146,7 @@ typedef struct orw_minibatch orw_minibatch;
 typedef struct orw_finetune_state {
     const orw_finetune_setup *setup;
     const orw_comm *comm;
+    orw_method method; /* the setup's, with this round's tau and alpha (adapt.c) */
     orw_sampler sampler;
     orw_time_law time;   /* of the loss; the distance to v_ref is measured at uniform t */
     orw_field field;     /* v */

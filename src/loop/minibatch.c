@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapt.h"
+
 struct orw_minibatch {
     int count, per_shard;
     int *chosen;   /* [count], entries of the pool */
@@ -66,6 +68,7 @@ static int size_asked(const orw_config *config) {
 
 orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
     const int count = size_asked(config);
+    ORW_CALL(orw_adapt_check(config, method)); /* programs check all of the loop's keys by this function */
     if (count) ORW_CALL(check(method, plan, count));
     return orw_asks_for(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;
 }
@@ -119,8 +122,8 @@ static const orw_batch *pool_of(const orw_finetune_state *state) {
 void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state) {
     const orw_batch *pool = pool_of(state);
     orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)state->optimiser->step, 0);
-    orw_choose_by_weight(pool, state->setup->method->alpha, orw_stream_uniform(&stream), minibatch->count,
-                         minibatch->chosen, minibatch->factor);
+    orw_choose_by_weight(pool, state->method.alpha, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen,
+                         minibatch->factor);
     /* The engine divides by the batch, and the loss is a mean over the pool. */
     const float share = (float)state->batch->plan.batch / (float)pool->plan.batch;
     for (int k = 0; k < minibatch->count; k++) minibatch->factor[k] *= share;

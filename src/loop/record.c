@@ -2,7 +2,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "finetune.h"
+#include "adapt.h"
 #include "tables.h"
 
 /* Shrinking samples with a rising reward: a solver with too few steps, or a reward that is fooled. Said once. */
@@ -31,9 +31,10 @@ static orw_status append_metrics(orw_finetune_state *state) {
     ORW_CALL(orw_comm_agree(state->comm, orw_measure_spread(&state->samples, &spread)));
     ORW_CALL(orw_summarise_rewards(batch, &reward));
     const double found[] = {METRICS(ORW_VALUE)};
-    double row[sizeof found / sizeof *found + ORW_MOST_REWARDS + 1];
+    double row[sizeof found / sizeof *found + ORW_MOST_REWARDS + 1 + ORW_ADAPT_COLUMNS];
     memcpy(row, found, sizeof found);
     orw_part_values(state->setup->rewards, false, batch, row + sizeof found / sizeof *found);
+    orw_adapt_values(state, row + sizeof found / sizeof *found + orw_part_width(state->setup->rewards, false));
     memset(&state->sums, 0, sizeof state->sums);
     state->at_work = NULL;
     ORW_CALL(orw_table_append(state->metrics, row));

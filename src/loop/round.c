@@ -1,6 +1,7 @@
 /* round.c - the steps of a round between its samples and its updates: r(x1), and w = F(r). */
 #include <math.h>
 
+#include "adapt.h"
 #include "baseline.h"
 
 /* Once for each part: a reward whose network was not found, or whose server has gone, often answers a default. It is no
@@ -49,7 +50,7 @@ int64_t orw_weigh_evaluations(const orw_finetune_state *state) {
 /* Raw weights may be as large as float32 allows, and sums of their products larger. Their gradient is then far above
  * any limit to its norm, so after clipping it is the same whatever the loss was multiplied by. */
 static float loss_scale(const orw_finetune_state *state) {
-    const orw_method *method = state->setup->method;
+    const orw_method *method = &state->method;
     const orw_batch *pool = state->pairs ? state->pairs : state->batch;
     float most = 0;
     if (!orw_method_is_weighted_flow(method) || method->limit == ORW_LIMIT_LOCAL || state->optimiser->clip == 0)
@@ -60,9 +61,8 @@ static float loss_scale(const orw_finetune_state *state) {
 
 orw_status orw_finetune_weigh(orw_finetune_state *state) {
     if (state->batch->log_ratio) ORW_CALL(estimate_drift(state));
-    ORW_CALL(orw_weigh_samples(state->setup->method, state->batch));
-    orw_take_common(state->setup->method, state->batch);
-    if (state->pairs) ORW_CALL(orw_weigh_samples(state->setup->method, state->pairs));
+    ORW_CALL(orw_adapt_and_weigh(state));
+    orw_take_common(&state->method, state->batch);
     state->loss_scale = loss_scale(state);
     if (state->sums.updates == 0) orw_baseline_begin(&state->baseline);
     orw_finetune_clock(state, ORW_PHASE_SCORE);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "adapt.h"
 #include "baseline.h"
 #include "minibatch.h"
 #include "orw/private/ranks.h"
@@ -18,10 +19,11 @@ static const orw_column timing_columns[] = {TIMING(ORW_COLUMN) ORW_COLUMNS_END};
 static orw_status make_columns(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     const size_t parts = (size_t)orw_part_width(setup->rewards, false);
-    state->metrics_columns = calloc(METRICS_COLUMNS + parts + 1, sizeof *state->metrics_columns);
+    state->metrics_columns = calloc(METRICS_COLUMNS + parts + ORW_ADAPT_COLUMNS + 1, sizeof *state->metrics_columns);
     if (!state->metrics_columns) return orw_error(ORW_ERR_SYSTEM, "no memory for the columns of a run");
     memcpy(state->metrics_columns, metrics_columns, sizeof metrics_columns);
     orw_part_columns(setup->rewards, false, state->metrics_columns + METRICS_COLUMNS);
+    orw_adapt_columns(setup->place->config, state->metrics_columns + METRICS_COLUMNS + parts);
     return orw_evaluation_columns(setup->rewards, setup->observer, &state->evaluation_columns);
 }
 
@@ -149,6 +151,7 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
     const orw_config *config = setup->place->config;
     *state = (orw_finetune_state){.setup = setup,
                                   .comm = setup->place->comm,
+                                  .method = *setup->method,
                                   .field = {setup->network, NULL},
                                   .reference = {setup->network, setup->reference},
                                   .time = orw_time_law_read(config, "finetune"),

@@ -54,7 +54,7 @@ static int64_t refreshes_of(const orw_finetune_state *state) {
 static void warn_of_growth(const orw_finetune_state *state) {
     enum { SHORT = 50 }; /* refreshes; digits stray after 50 to 75 */
     const double few = 0.015;
-    const orw_method *method = state->setup->method;
+    const orw_method *method = &state->method;
     const int64_t refreshes = refreshes_of(state);
     if (!method->online || method->compares || method->group) return;
     if (method->alpha == 0 || refreshes <= SHORT) return;
@@ -74,7 +74,7 @@ static void warn_of_growth(const orw_finetune_state *state) {
 /* Of every run: the limit is asked for, and what it limits is not. */
 static void warn_of_limit(const orw_finetune_state *state) {
     const orw_config *config = state->setup->place->config;
-    if (state->setup->method->limit == ORW_LIMIT_NONE) return;
+    if (state->method.limit == ORW_LIMIT_NONE) return;
     if (orw_config_real(config, "weight.control_variate") == 0)
         orw_warn("weight.control_limit = %s does nothing: weight.control_variate is 0",
                  orw_config_text(config, "weight.control_limit"));
@@ -83,7 +83,7 @@ static void warn_of_limit(const orw_finetune_state *state) {
 /* The local control variate does not come to rest where the paper's loss does (docs/methods.md). */
 static void warn_of_drift(const orw_finetune_state *state) {
     enum { SHORT = 100 }; /* refreshes */
-    const orw_method *method = state->setup->method;
+    const orw_method *method = &state->method;
     if (!method->online || method->compares || method->group || method->alpha == 0) return;
     if (method->limit != ORW_LIMIT_LOCAL || method->control_variate == 0 || refreshes_of(state) <= SHORT) return;
     orw_warn("weight.control_limit = local: over %lld refreshes the reward may rise past the level at which alpha = %g "
@@ -94,14 +94,14 @@ static void warn_of_drift(const orw_finetune_state *state) {
 /* Methods that look at steps alone take their times from the sampler. */
 static void warn_of_time(const orw_finetune_state *state) {
     const char *law = orw_config_text(state->setup->place->config, "finetune.time");
-    if (state->setup->method->point != ORW_POINT_STEP || strcmp(law, "uniform") == 0) return;
+    if (state->method.point != ORW_POINT_STEP || strcmp(law, "uniform") == 0) return;
     orw_warn("finetune.time = %s does nothing: %s learns from the sampler's steps, at their times", law,
-             state->setup->method->name);
+             state->method.name);
 }
 
 /* A guided field is not the mean of x1 - x0 over the samples that it draws, which both take v_old for. */
 static void warn_of_guidance(const orw_finetune_state *state) {
-    const orw_method *method = state->setup->method;
+    const orw_method *method = &state->method;
     const bool varied = method->control_variate > 0 && !method->compares;
     if (!(varied || state->batch->log_ratio)) return;
     if (!orw_field_is_guided(&state->behaviour.field, state->sampler.solver.guidance,
@@ -116,7 +116,7 @@ static void warn_of_guidance(const orw_finetune_state *state) {
 static void warn_of_weights(const orw_finetune_state *state) {
     const float little = 1e-3f;
     const double much = 300, more = 10; /* times alpha, and than 1; digits at tau = 3 and alpha = 0.3 have 35, and 10 */
-    const orw_method *method = state->setup->method;
+    const orw_method *method = &state->method;
     const orw_batch *batch = state->batch;
     double mean = 0;
     float most = 0;

@@ -1,0 +1,83 @@
+/* adapt.c - tau and alpha that follow targets. Tau is a function of the round's rewards, and alpha of the last row of
+ * metrics, which every rank and every checkpoint has. So neither needs state of its own. */
+#include "adapt.h"
+
+#include <math.h>
+
+#include "temperature.h"
+
+/* 0: tau is fixed. That includes tau = 0, which is how a control goes without reward. */
+static double target_ess(const orw_config *config, const orw_method *method) {
+    return method->tau == 0 ? 0 : orw_number_of(config, "weight.target_ess");
+}
+
+static bool has_papers_weights(const orw_method *method) {
+    return method->weigh == orw_method_orw.weigh;
+}
+
+/* What uses tau for more than the weights of the round's samples; NULL: nothing does. */
+static const char *needs_fixed_tau(const orw_method *method) {
+    if (method->weigh == orw_method_tilt.weigh) return "the method tilt";
+    if (method->compares && method->advantage == ORW_ADVANTAGE_EXPONENTIAL) return "advantage.of = exponential";
+    if (has_papers_weights(method) && method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0)
+        return "weight.control_limit = local";
+    return NULL;
+}
+
+orw_status orw_adapt_check(const orw_config *config, const orw_method *method) {
+    const double share = target_ess(config, method), distance = orw_number_of(config, "finetune.target_distance");
+    if (share > 0 && needs_fixed_tau(method))
+        return orw_error(ORW_ERR_INPUT, "weight.target_ess: found %g, expected 0 with %s, which needs a fixed tau",
+                         share, needs_fixed_tau(method));
+    if (distance > 0 && method->alpha == 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "finetune.target_distance: found %g in a run of %s with alpha = 0; expected 0, or an alpha "
+                         "above 0 to start from",
+                         distance, method->name);
+    return ORW_OK;
+}
+
+static double distance_error(const orw_table *metrics, int row, double target) {
+    return fmin(orw_table_get(metrics, row, "loss_w2") / target - 1, 1);
+}
+
+/* Log alpha moves with the relative error of the distance, as the coefficient does in adaptive KL control. The policy
+ * lags behind alpha and would oscillate, so the error's change counts too (PI control). A reward that
+ * is satisfied nearer than the target would take alpha to 0, and nothing would limit drift; hence the lower bound. */
+static double next_alpha(const orw_finetune_state *state) {
+    const double gain = 0.3, damping = 2, least = 0.1, most = 100; /* the bounds are multiples of the first alpha */
+    const double first = state->setup->method->alpha;
+    const double target = orw_number_of(state->setup->place->config, "finetune.target_distance");
+    if (target == 0 || state->metrics->rows == 0) return first;
+    const double error = distance_error(state->metrics, -1, target);
+    const double change = state->metrics->rows > 1 ? error - distance_error(state->metrics, -2, target) : 0;
+    const double alpha = orw_table_get(state->metrics, -1, "alpha") * exp(gain * error + damping * change);
+    return fmin(fmax(alpha, least * first), most * first);
+}
+
+static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
+    orw_method *method = &state->method;
+    const double share = target_ess(state->setup->place->config, state->setup->method);
+    if (share == 0 || !has_papers_weights(method)) return orw_weigh_samples(method, batch);
+    if (method->normalise == ORW_NORMALISE_NONE) method->normalise = ORW_NORMALISE_MEAN;
+    const int groups = method->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
+    return orw_comm_agree(state->comm, orw_weigh_to_ess(batch, groups, share, &method->tau));
+}
+
+orw_status orw_adapt_and_weigh(orw_finetune_state *state) {
+    state->method.alpha = next_alpha(state);
+    ORW_CALL(weigh(state, state->batch));
+    return state->pairs ? weigh(state, state->pairs) : ORW_OK; /* these are learnt from, so their tau is logged */
+}
+
+void orw_adapt_columns(const orw_config *config, orw_column columns[ORW_ADAPT_COLUMNS]) {
+    if (orw_number_of(config, "weight.target_ess") == 0 && orw_number_of(config, "finetune.target_distance") == 0)
+        return;
+    columns[0] = (orw_column){"tau", "1/reward", "inverse temperature of the round's weights (weight.target_ess)"};
+    columns[1] = (orw_column){"alpha", "", "weight of the W2 term in the round (finetune.target_distance)"};
+}
+
+void orw_adapt_values(const orw_finetune_state *state, double values[ORW_ADAPT_COLUMNS]) {
+    values[0] = state->method.tau;
+    values[1] = state->method.alpha;
+}

@@ -1,0 +1,41 @@
+# shellcheck shell=sh
+# adaptive.t - weight.target_ess and finetune.target_distance: what is logged, resuming, ranks, controls and refusals.
+. "$ORW_ROOT/tests/tap.sh"
+orw=$BUILD/bin/orw launcher=''
+tune() {
+    # shellcheck disable=SC2086 # the launcher has options
+    $launcher "$orw" run "$ORW_ROOT/examples/adaptive.conf" --set reward=brightness --set finetune.batch=20 --set finetune.minibatch=4 \
+        --set finetune.updates_per_round=2 --set finetune.rounds=5 --set finetune.final_share=1 --set evaluate.count=4 --set solver.steps=1 "$@"
+}
+column() { # column FOLDER NAME [RUN]: of the metrics, to four digits
+    "$orw" export "$1/adaptive/runs/${3:-orw}-alpha0.1-seed1/run.h5" metrics |
+        awk -v name="$2" '/^#/ { for (i = 2; i <= NF; i++) if ($i == name) at = i - 1; next } { printf "%.4g\n", $at }' | xargs
+}
+policy() { "$orw" info "$1/adaptive/runs/orw-alpha0.1-seed1/policy.h5" | grep 'parameters@xxh64' || echo "none in $1"; }
+
+run tune --out whole --control
+is "$status $(column whole effective_sample_size)" "0 14 14 14 14 14" "every round has the effective sample size that was asked for"
+like "$(column whole alpha)" '^0\.1 0\.07[0-9]* 0\.0[56]' "alpha falls while the policy is nearer than the target"
+is "$(column whole tau orw-tau0), $(column whole effective_sample_size orw-tau0)" "0 0 0 0 0, 20 20 20 20 20" "the control has no reward"
+
+run tune --out scaled --set 'reward=1024*brightness'
+is "$(policy scaled)" "$(policy whole)" "the reward's scale changes no bit"
+run test "$(column scaled tau)" != "$(column whole tau)"
+is "$status" 0 "but the tau that is logged"
+
+run tune --out held --set finetune.target_distance=1e-12 --set finetune.minibatch=0 --set finetune.rounds=17
+like "$(column held alpha)" '^0\.1 0\.135 .* 10$' "beyond the target alpha rises, up to its bound"
+run tune --out free --set finetune.target_distance=1e9 --set finetune.minibatch=0 --set finetune.rounds=17
+like "$(column free alpha)" ' 0\.01 0\.01$' "it has a lower bound too"
+run test "$(policy held)" != "$(policy free)"
+is "$status" 0 "and the loss uses it"
+
+run tune --out resumed --set finetune.rounds=3 --set checkpoint.keep=true
+launcher="$ORW_MPIRUN -n 2"
+run tune --out resumed --extend
+launcher=''
+is "$(grep -c 'goes on at round 3' tap.err) $(policy resumed)" "1 $(policy whole)" "a run resumes on two ranks with the same bits"
+
+fails 'finetune.target_distance.*alpha' "alpha cannot start from 0" tune --out refused --set run.main.alpha=0
+fails 'weight.target_ess.*tilt' "tilt needs a fixed tau" tune --out refused --set run.main.method=tilt
+done_testing
