@@ -27,7 +27,7 @@ typedef struct orw_columns {
 /* ORW_ERR_INPUT where the text is not such a one. */
 orw_status orw_columns_parse(const char *text, orw_columns **columns);
 void orw_columns_destroy(orw_columns **columns);
-/* z[count, varying] of rows[count, columns], which may be the same memory; and back, into other memory. */
+/* z[count, varying] of rows[count, columns], in place only without data.types; and back, into other memory. */
 void orw_columns_standardise(const orw_columns *columns, int count, const float *rows, float *z);
 void orw_columns_restore(const orw_columns *columns, int count, const float *z, float *rows);
 

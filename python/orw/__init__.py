@@ -1,6 +1,6 @@
 """Results of orw as pandas tables, NumPy arrays and TensorBoard logs (docs/python.md)."""
-from .files import ResultsError, samples
+from .files import ResultsError, designs, samples
 from .logs import write_tensorboard
 from .results import runs
 
-__all__ = ["ResultsError", "runs", "samples", "write_tensorboard"]
+__all__ = ["ResultsError", "designs", "runs", "samples", "write_tensorboard"]

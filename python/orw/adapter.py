@@ -8,6 +8,7 @@ import contextlib
 import importlib.machinery
 import importlib.util
 import inspect
+import json
 import math
 import os
 import re
@@ -20,6 +21,7 @@ from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Iterator, Sequence
 if TYPE_CHECKING:
     from numpy import float32
     from numpy.typing import NDArray
+    from pandas import DataFrame
 
 HEADER = struct.Struct("<4s6I2fI")
 # In place of a count, before a text of TEXT bytes: nothing can be scored; this request cannot (src/reward/child.c).
@@ -59,6 +61,8 @@ def advice(error: BaseException, shape: Sequence[int] = ()) -> str:
     """What to do about a common mistake, to follow the error's description. `shape` is that of the function's argument."""
     if isinstance(error, AttributeError) and re.search("'(__main__|orw_main)'", str(error)):
         return "; expected the classes and functions of a pickle to be defined or imported in this file before it is loaded"
+    if len(shape) == 2 and re.search("only integers, slices|ndarray' object has no attribute", str(error)):
+        return f"; {batch_advice(shape)}; for columns by name, annotate it: def reward(table: pandas.DataFrame)"
     if shape and (isinstance(error, (IndexError, TypeError)) or re.search(r"to unpack|truth value|\b(ax[ei]s|dim|shape)", str(error))):
         return f"; {batch_advice(shape)}"
     return ""
@@ -151,6 +155,47 @@ def takes_captions(function: Callable[..., object], name: str, captioned: bool) 
     return wanted
 
 
+def takes_frame(function: Callable[..., object], columns: dict[str, Any]) -> bool:
+    """Whether the function asks for a pandas table: by its first parameter's annotation or, for typed columns, its name."""
+    try:
+        first = next(iter(inspect.signature(function).parameters.values()))
+    except (TypeError, ValueError, StopIteration):
+        return False
+    if first.annotation is first.empty:
+        return "types" in columns and first.name in ("table", "frame", "df")
+    annotation = first.annotation.__name__ if isinstance(first.annotation, type) else str(first.annotation)
+    return bool(columns) and re.fullmatch(r"(\w+\.)*DataFrame", annotation.strip("'")) is not None
+
+
+def as_printed(value: float) -> float:
+    """The decimal number that a CSV file has for a float32 (src/data/table/write.c)."""
+    if not math.isfinite(value) or (value.is_integer() and abs(value) < 1e15):
+        return value
+    candidates = (float(f"{value:.{digits}g}") for digits in range(6, 10))
+    return next(number for number in candidates if struct.pack("f", number) == struct.pack("f", value))
+
+
+def as_frame(rows: NDArray[float32], columns: dict[str, Any]) -> DataFrame:
+    """Rows [N, D] with the names and values of the exported file. `columns` is their description (src/data/table/columns.c)."""
+    import numpy as np
+    import pandas as pd
+
+    data: dict[str, Any] = {}
+    for c, name in enumerate(columns["names"]):
+        kind, values = columns["types"][c] if "types" in columns else {}, rows[:, c]
+        if "labels" in kind:
+            labels = [label.lower() == "true" for label in kind["labels"]] if kind["kind"] == "boolean" else kind["labels"]
+            data[name] = [labels[int(code)] if 0 <= code < len(labels) else None for code in values.tolist()]
+        elif kind.get("whole") and (np.abs(values) < 1e15).all():
+            data[name] = values.astype(np.int64)
+        elif columns["scale"][c] == 0:
+            constant = float(columns["mean"][c])  # keeps digits beyond float32
+            data[name] = [as_printed(constant) if float(np.float32(constant)) == constant else constant] * len(rows)
+        else:
+            data[name] = [as_printed(value) for value in values.tolist()]
+    return pd.DataFrame(data)
+
+
 def lacks_return(function: Callable[..., object]) -> bool:
     """Tells a forgotten `return` from a None that stands for a failed sample."""
     try:
@@ -235,7 +280,7 @@ def warn_of_imports(path: str, listed: Sequence[str], start: str) -> None:
             print(f"warning: a change to {os.path.relpath(file, start)}, which it imports, would go unnoticed; expected it in reward.files")
 
 
-def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: str, flags: Sequence[str]) -> None:
+def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: str, flags: Sequence[str], columns: dict[str, Any]) -> None:
     """Answers once, with no score, when the function is loaded; then every request."""
     try:
         import numpy  # noqa: F401
@@ -243,9 +288,18 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
         raise Refusal(f"{sys.executable} has no NumPy; expected it installed (pip install numpy), or another python.interpreter") from None
     function = load(path, name)
     captioned = takes_captions(function, name, "captions" in flags)
+    framed = takes_frame(function, columns)
+    if framed:
+        try:
+            import pandas  # noqa: F401
+        except ImportError:
+            raise Refusal(f"{name} takes a table, but {sys.executable} has no pandas; expected it installed, or another python.interpreter") from None
 
     def call(samples: NDArray[float32], captions: list[str]) -> object:
-        found = function(samples, captions=captions) if captioned else function(samples)
+        batch: Any = as_frame(samples, columns) if framed else samples
+        if framed and "class" in columns and "captions" in flags:
+            batch[columns["class"]] = captions if "classes" in columns else [int(number) for number in captions]
+        found = function(batch, captions=captions) if captioned else function(batch)
         return list(found) if isinstance(found, Iterator) else found
 
     answer(struct.pack("<I", 0))
@@ -258,7 +312,7 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
         except (Exception, SystemExit) as error:
             # A simulator may well reject the samples of a trial, but these errors are not theirs.
             mistake = trial and isinstance(error, (NameError, ImportError))
-            hint = advice(error, samples.shape if trial else ())
+            hint = advice(error, samples.shape if trial and not framed else ())
             place = type(error), *((frame.f_code, line) for frame, line in traceback.walk_tb(error.__traceback__))
             if place not in shown and (mistake or "quiet" not in flags):
                 shown.add(place)
@@ -287,7 +341,8 @@ def message(kind: bytes, text: str) -> bytes:
 
 
 def main(path: str, name: str, flags: str, *listed: str) -> None:
-    """`flags`, with commas between: captions, trial, quiet. `listed`: reward.files."""
+    """`flags`, with commas between: captions, trial, quiet, columns (a line of JSON comes first). `listed`: reward.files."""
+    columns = json.loads(sys.stdin.buffer.readline()) if "columns" in flags else {}
     # Neither the function nor a program that it starts may read a request or write into an answer.
     source, sink = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
     with open(os.devnull) as nothing:
@@ -300,7 +355,7 @@ def main(path: str, name: str, flags: str, *listed: str) -> None:
 
     start = os.getcwd()  # the reward may change into its scratch folder
     try:
-        serve(source, answer, os.path.abspath(path), name, flags.split(","))
+        serve(source, answer, os.path.abspath(path), name, flags.split(","), columns)
     except Refusal as refusal:
         answer(message(REFUSED, str(refusal)))
     else:

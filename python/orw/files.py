@@ -11,8 +11,11 @@ from typing import Any, Iterator
 
 import h5py
 import numpy as np
+import pandas as pd
 import xxhash
 from numpy.typing import NDArray
+
+from .adapter import as_frame
 
 SEAL_BYTES = 512
 SEAL = re.compile(rb"orw ([a-z]+) file, sealed\nbytes (\d+)\nxxh64 ([0-9a-f]{16})\n")
@@ -56,14 +59,18 @@ def class_names(file: h5py.File) -> list[str]:
     return listed.split("|") if listed and ", sha256 " not in listed else []  # a digest stands for a very long list
 
 
+def samples_file(path: str | os.PathLike[str]) -> Path:
+    source = Path(path).expanduser()
+    return source / "samples" / "final.h5" if source.is_dir() else source
+
+
 def samples(path: str | os.PathLike[str]) -> dict[str, NDArray[Any]]:
     """The arrays of a samples file by name, a row per sample. A run's folder stands for its final samples.
 
     Samples of a table are "rows", in its units; "columns" has their names. Where classes have names, "class_name" has each sample's.
     Samples without a finite reward are left out with a warning, since the file has zeros in their place.
     """
-    source = Path(path).expanduser()
-    with open_sealed(source / "samples" / "final.h5" if source.is_dir() else source, "samples") as file:
+    with open_sealed(samples_file(path), "samples") as file:
         arrays = {name: item[()] for name, item in file.items() if isinstance(item, h5py.Dataset)}
         if "reward" in arrays and not (scored := np.isfinite(arrays["reward"])).all():
             warnings.warn(f"{path}: {(~scored).sum()} of {len(scored)} samples were skipped for lack of a score, and are left out", stacklevel=2)
@@ -73,3 +80,21 @@ def samples(path: str | os.PathLike[str]) -> dict[str, NDArray[Any]]:
         if "class" in arrays and (names := class_names(file)):
             arrays["class_name"] = np.array([names[int(number)] if 0 <= number < len(names) else "" for number in arrays["class"]])
     return arrays
+
+
+def designs(path: str | os.PathLike[str]) -> pd.DataFrame:
+    """The samples of a table with its column names, categories as text, and then their class and scores."""
+    with open_sealed(samples_file(path), "samples") as file:
+        if "rows" not in file:
+            raise ResultsError(f"{path}: holds images, expected rows of a table")
+        columns = json.loads(text(file["rows"].attrs["columns"]))
+    arrays = samples(path)
+    frame = as_frame(arrays["rows"], columns)
+    if "class" in arrays:
+        frame[columns.get("class", "class")] = arrays.get("class_name", arrays["class"].astype(int))
+    for key in sorted(arrays.keys() - {"rows", "columns", "index", "class", "class_name"}):
+        name = key
+        while name in frame:
+            name += "_"
+        frame[name] = arrays[key]
+    return frame

@@ -7,6 +7,7 @@
 #include <strings.h>
 
 #include "orw/local.h"
+#include "orw/private/columns.h"
 
 static bool is_array(const char *to) {
     return orw_sheet_takes(to) && strcasecmp(strrchr(to, '.'), ".npy") == 0;
@@ -43,7 +44,8 @@ static orw_status put(const char *place, const orw_sheet *sheet, bool decimal_co
 static orw_status export_table(const char *name, const char *place, const orw_cli_texts *settings, bool decimal_comma) {
     ORW_LOCAL(orw_config_destroy) orw_config *config = NULL;
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *set = NULL;
-    ORW_CALL(orw_config_create(&config, (const orw_option *const[]){orw_tabular_options, NULL}));
+    ORW_CALL(
+        orw_config_create(&config, (const orw_option *const[]){orw_tabular_options, orw_column_type_options, NULL}));
     for (int i = 0; i < settings->count; i++) ORW_CALL(orw_config_set(config, settings->texts[i]));
     ORW_CALL(orw_tabular_open(name, config, &set));
     ORW_LOCAL(orw_free) float *classes = set->labels ? malloc((size_t)set->count * sizeof *classes) : NULL;

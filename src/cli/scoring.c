@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "images.h"
+#include "orw/private/columns.h"
 
 /* ---------------------------------------------------------------- models ---------------------------------------- */
 
@@ -198,8 +199,14 @@ static orw_status open_all(const char *key, const orw_cli_scored *asked, orw_cli
     static const orw_option failures[] = {{"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip|worst",
                                            "as in a run; here a sample without a score stays nan", ORW_INCIDENTAL},
                                           {.key = NULL}};
-    static const orw_option *const tables[] = {
-        failures, orw_dataset_keys, orw_sprite_options, orw_scene_keys, orw_tabular_options, ORW_REWARD_TABLES, NULL};
+    static const orw_option *const tables[] = {failures,
+                                               orw_dataset_keys,
+                                               orw_sprite_options,
+                                               orw_scene_keys,
+                                               orw_tabular_options,
+                                               orw_column_type_options,
+                                               ORW_REWARD_TABLES,
+                                               NULL};
     ORW_CALL(orw_config_create(&scorer->config, tables));
     for (int i = 0; i < asked->settings.count; i++) ORW_CALL(orw_config_set(scorer->config, asked->settings.texts[i]));
     for (int k = 0; k < 2; k++) {
@@ -226,11 +233,9 @@ static orw_status open_all(const char *key, const orw_cli_scored *asked, orw_cli
     scorer->host.example = scorer->conditions;
     for (int m = 0; m < asked->models.count; m++) ORW_CALL(load_model(scorer, asked->models.texts[m], m));
     ORW_CALL(orw_tape_create(&scorer->tape));
-    ORW_CALL(orw_space_prepare_rewards(&scorer->space));
-    orw_rewards_try_on(orw_space_trial_samples(&scorer->space));
-    const orw_status status = orw_rewards_parse(key, asked->expression, &scorer->host, &scorer->rewards);
-    orw_rewards_try_on(NULL);
-    return status;
+    orw_config_attach(scorer->config, &scorer->context);
+    ORW_CALL(orw_space_prepare_rewards(&scorer->space, scorer->config));
+    return orw_rewards_parse(key, asked->expression, &scorer->host, &scorer->rewards);
 }
 
 orw_status orw_cli_scorer_open(const char *key, const orw_cli_scored *asked, orw_cli_scorer *scorer) {
@@ -247,6 +252,7 @@ void orw_cli_scorer_close(orw_cli_scorer *scorer) {
     free(scorer->conditions);
     scorer->conditions = NULL;
     orw_sprites_destroy(&scorer->sprites);
+    orw_space_release_rewards(scorer->config);
     orw_dataset_destroy(&scorer->data);
     orw_config_destroy(&scorer->config);
 }

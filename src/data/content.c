@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "orw/local.h"
-#include "orw/tabular.h"
+#include "orw/private/columns.h"
 #include "orw/textfile.h"
 #include "sets.h"
 
@@ -79,6 +79,7 @@ static void tell_table(const orw_tabular *table) {
     orw_log("data: %s: %d rows of %d columns: %s%s; %ssha256 %.16s..", table->set.name, table->set.count,
             columns->count, names, columns->count > SHOWN ? ", .." : "",
             table->set.labels ? ORW_FORMAT("%d classes, ", table->set.classes) : "", table->set.digest);
+    orw_columns_log_types(columns);
 }
 
 void orw_dataset_tell(const orw_dataset *dataset) {

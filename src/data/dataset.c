@@ -49,6 +49,20 @@ void orw_dataset_image(const orw_dataset *dataset, int i, bool flip, float *x) {
     }
 }
 
+size_t orw_dataset_vector_size(const orw_dataset *dataset) {
+    const orw_tabular *table = orw_tabular_of(dataset);
+    return table ? (size_t)table->columns->varying
+                 : (size_t)dataset->height * (size_t)dataset->width * (size_t)dataset->channels;
+}
+
+void orw_dataset_vector(const orw_dataset *dataset, int i, float *x) {
+    const orw_tabular *table = orw_tabular_of(dataset);
+    if (table)
+        orw_columns_standardise(table->columns, 1, table->rows + (size_t)i * (size_t)dataset->channels, x);
+    else
+        orw_dataset_image(dataset, i, false, x);
+}
+
 int orw_dataset_spread(const orw_dataset *dataset, int i, int count) {
     return (int)((int64_t)i * dataset->count / count);
 }

@@ -136,7 +136,9 @@ static orw_status matrix_of_archive(FILE *file, const char *path, const char *in
     ORW_CALL(orw_zip_open(&zip));
     list_arrays(&zip, names);
     if (!*names)
-        return orw_error(ORW_ERR_INPUT, "%s: is a workbook or another ZIP archive, expected a table: save it as CSV",
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: is a workbook or another ZIP archive, expected a table: save it as CSV (in Excel: File, "
+                         "Save As, CSV UTF-8)",
                          path);
     const long member = inside ? array_called(&zip, inside + 1) : zip.count == 1 ? 0 : no_array;
     if (member == no_array)

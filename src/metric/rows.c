@@ -5,7 +5,7 @@
 
 #include "orw/local.h"
 #include "orw/metrics.h"
-#include "orw/tabular.h"
+#include "orw/private/columns.h"
 
 static const orw_column columns[] = {
     {"variety", "sd", "mean distance of two samples, the root mean square over the standardised columns"},
@@ -54,6 +54,15 @@ static orw_status compare(const orw_tabular *train, size_t count, const float *z
     return ORW_OK;
 }
 
+/* The same for the rows that the flow's x[count, D] decode to. */
+static orw_status compare_decoded(const orw_tabular *train, size_t count, const float *x, float *found) {
+    const size_t D = (size_t)train->columns->varying;
+    ORW_LOCAL(orw_free) float *z = calloc(count * D + 1, sizeof *z);
+    if (!z) return orw_error(ORW_ERR_SYSTEM, "no memory to compare %zu samples with the table", count);
+    for (size_t i = 0; i < count; i++) orw_columns_quantise(train->columns, x + i * D, 0, D, z + i * D);
+    return compare(train, count, z, found);
+}
+
 static double mean_of(const float *found, int count, int which) {
     double sum = 0;
     for (int i = 0; i < count; i++) sum += (double)found[i * FOUND + which];
@@ -70,7 +79,7 @@ static orw_status measure(void *context, const orw_comm *comm, orw_tape *tape, c
     ORW_LOCAL(orw_free)
     float *found = malloc(((size_t)batch->plan.batch + (size_t)batch->local) * FOUND * sizeof *found);
     float *local = found ? found + (size_t)batch->plan.batch * FOUND : NULL;
-    ORW_CALL(orw_comm_agree(comm, found ? compare(train, (size_t)batch->local, batch->x1, local)
+    ORW_CALL(orw_comm_agree(comm, found ? compare_decoded(train, (size_t)batch->local, batch->x1, local)
                                         : orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", batch->plan.batch)));
     ORW_CALL(orw_gather(comm, &batch->plan, FOUND, local, found));
     const int present = orw_batch_keep_present(batch, FOUND, found);
@@ -87,11 +96,15 @@ orw_status orw_rows_nearest_of(const orw_dataset *test, const orw_dataset *train
     enum { MOST = 64 };
     const int count = test->count < MOST ? test->count : MOST;
     float found[MOST * FOUND];
-    ORW_LOCAL(orw_free) float *z = malloc((size_t)count * (size_t)test->channels * sizeof *z);
+    const orw_columns *encoding = orw_tabular_of(train)->columns;
+    const size_t D = (size_t)encoding->varying;
+    ORW_LOCAL(orw_free) float *z = calloc((size_t)count * D + (size_t)test->channels, sizeof *z);
     if (!z) return orw_error(ORW_ERR_SYSTEM, "no memory for %d test rows", count);
-    for (int i = 0; i < count; i++)
-        orw_dataset_image(test, orw_dataset_spread(test, i, count), false, z + (size_t)i * (size_t)test->channels);
-    orw_columns_standardise(orw_tabular_of(train)->columns, count, z, z);
+    float *row = z + (size_t)count * D;
+    for (int i = 0; i < count; i++) {
+        orw_dataset_image(test, orw_dataset_spread(test, i, count), false, row);
+        orw_columns_standardise(encoding, 1, row, z + (size_t)i * D);
+    }
     ORW_CALL(compare(orw_tabular_of(train), (size_t)count, z, found));
     *nearest = mean_of(found, count, NEAREST);
     return ORW_OK;

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 
 #include "orw/metrics.h"
-#include "orw/tabular.h"
+#include "orw/private/dataset.h"
 #include "orw/wasserstein.h"
 
 const orw_option orw_sliced_options[] = {ORW_SLICED_KEYS(ORW_STAGE_LATER ORW_STAGE_EVALUATE), {.key = NULL}};
@@ -24,13 +24,12 @@ static orw_status open(orw_metric *self, const orw_metric_offer *offer) {
     const int most = orw_config_int(offer->config, "quality.images"), count = !test                ? 0
                                                                               : test->count < most ? test->count
                                                                                                    : most;
-    const size_t D = offer->pixels * offer->channels;
+    const size_t D = test ? orw_dataset_vector_size(test) : 0;
     real_images *own = self->state = malloc(sizeof *own + (size_t)count * D * sizeof *own->x);
-    if (!own) return orw_error(ORW_ERR_SYSTEM, "no memory for %d test images", count);
+    if (!own) return orw_error(ORW_ERR_SYSTEM, "no memory for %d test samples", count);
     *own = (real_images){orw_metric_sources_of(offer), count};
     for (int i = 0; i < count; i++)
-        orw_dataset_image(test, orw_dataset_spread(test, i, count), false, own->x + (size_t)i * D);
-    if (orw_tabular_of(test)) orw_columns_standardise(orw_tabular_of(test)->columns, count, own->x, own->x);
+        orw_dataset_vector(test, orw_dataset_spread(test, i, count), own->x + (size_t)i * D);
     return ORW_OK;
 }
 

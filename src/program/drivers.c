@@ -3,6 +3,7 @@
  * results depend on exactly those. */
 #include "classes.h"
 #include "frame.h"
+#include "orw/private/columns.h"
 #include "orw/private/prompted.h"
 #include "orw/private/space.h"
 #include "orw/reader.h"
@@ -96,7 +97,7 @@ static const struct driver {
     orw_status (*load)(orw_experiment *self);
     const char *judge_role;   /* what the identity of runs calls the judge */
     const char *reward_stage; /* of the model that rewards may ask for */
-    const orw_option *keys[5];
+    const orw_option *keys[6];
 } drivers[] = {
     {"target_image", "even digits: claims C1, C2, C7 of the paper",
      load_digits, "judge", "classifier_a", {digits_keys, orw_classifier_a_options}},
@@ -106,7 +107,7 @@ static const struct driver {
      load_with_text, "judge", "class_encoder", {steering_keys, orw_sprite_options, orw_class_encoder_options}},
     {"finetune", "any images or table, any reward, any method, any model",
      orw_classes_load, "judge", "classifier_a", {finetune_keys, orw_sprite_options, orw_classifier_a_options, orw_tabular_options,
-                                                 orw_prompted_options}}};
+                                                 orw_column_type_options, orw_prompted_options}}};
 // clang-format on
 
 static const struct driver *driver_of(const char *name) {
@@ -140,23 +141,12 @@ static orw_status run(orw_program *program) {
 
 int orw_experiment_main(int argc, char **argv, const char *name) {
     const struct driver *driver = driver_of(name);
-    const orw_option *const options[] = {driver->keys[0],
-                                         orw_train_options,
-                                         orw_model_options,
-                                         orw_resmlp_options,
-                                         orw_autoencoder_options,
-                                         orw_pretrain_options,
-                                         orw_solver_options,
-                                         orw_finetune_options,
-                                         ORW_SWEEP_TABLES,
-                                         ORW_METRIC_TABLES,
-                                         ORW_REWARD_TABLES,
-                                         orw_classifier_b_options,
-                                         driver->keys[1],
-                                         driver->keys[2],
-                                         driver->keys[3],
-                                         driver->keys[4],
-                                         NULL};
+    const orw_option *const options[] = {driver->keys[0],    orw_train_options,       orw_model_options,
+                                         orw_resmlp_options, orw_autoencoder_options, orw_pretrain_options,
+                                         orw_solver_options, orw_finetune_options,    ORW_SWEEP_TABLES,
+                                         ORW_METRIC_TABLES,  ORW_REWARD_TABLES,       orw_classifier_b_options,
+                                         driver->keys[1],    driver->keys[2],         driver->keys[3],
+                                         driver->keys[4],    driver->keys[5],         NULL};
     const char *const stages[] = {ORW_STAGE_DATA,     ORW_STAGE_AUTOENCODER, ORW_STAGE_BASE,       "classifier_b",
                                   ORW_STAGE_EVALUATE, ORW_STAGES_OF_RUN,     driver->reward_stage, NULL};
     return orw_program_main(argc, argv, name, driver->title, options, stages, run);

@@ -85,10 +85,9 @@ static orw_status check_rewards(orw_experiment *self) {
     const orw_metric_offer offer = offer_to_metrics(self);
     ORW_CALL(orw_metrics_prepare(self->program->comm, &offer));
     const orw_space space = orw_experiment_space(self);
-    orw_rewards_try_on(orw_space_trial_samples(&space));
-    const orw_status status = orw_program_check_rewards(self->program, host);
-    orw_rewards_try_on(NULL);
-    return status;
+    if (space.kind->trial) /* a driver may have loaded the data by itself */
+        ORW_CALL(orw_comm_agree(self->program->comm, orw_space_prepare_rewards(&space, host->config)));
+    return orw_program_check_rewards(self->program, host);
 }
 
 /* The experiment's own columns, and behind them those of evaluate.metrics. */
@@ -154,6 +153,7 @@ static void clear(orw_experiment *self) {
     orw_metrics_destroy(&self->metrics);
     orw_rewards_clear(&self->rewards);
     clear_models(self);
+    orw_space_release_rewards(self->program->config);
     orw_images_clear(&self->images);
 }
 

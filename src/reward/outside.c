@@ -3,9 +3,12 @@
 
 #include <ctype.h>
 #include <errno.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+
+#include "orw/private/context.h"
 
 enum { MOST_FILES = 96, LONGEST_CAPTION = 1024 };
 enum { TRIED = 2 }; /* images at first: one number for all of them is not enough */
@@ -88,14 +91,19 @@ orw_status orw_reward_captions(const orw_reward_host *host, const orw_scored *sa
     return ORW_OK;
 }
 
-static const float *rows_to_try; /* orw_reward_host is released, and has no member for them */
+static const float *rows_to_try; /* only for users' programs that call orw_rewards_try_on */
 
 void orw_rewards_try_on(const float *rows) {
     rows_to_try = rows;
 }
 
+static orw_trial trial_of(const orw_reward_host *host) {
+    const orw_context *context = orw_context_of(host->config);
+    return context && context->trial.samples ? context->trial : (orw_trial){rows_to_try, TRIED, false};
+}
+
 bool orw_trial_may_fail(const orw_reward_host *host) {
-    return host->height * host->width == 1 && !rows_to_try;
+    return host->height * host->width == 1 && !trial_of(host).samples;
 }
 
 orw_status orw_rewards_name_columns(int count, const char *const *names) {
@@ -111,20 +119,38 @@ orw_status orw_rewards_name_columns(int count, const char *const *names) {
     return set ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for the names of %d columns", count);
 }
 
+/* After the first samples have failed: further ones of D numbers, evenly spread, until one gets a score. */
+static orw_status find_scored_sample(const orw_reward *reward, orw_trial trial, size_t D, const int *conditions) {
+    enum { MOST = 64 };
+    const int count = trial.count < MOST ? trial.count : MOST;
+    for (int i = TRIED; i < count; i++) {
+        const size_t index = (size_t)i * (size_t)trial.count / (size_t)count;
+        float score = NAN;
+        ORW_CALL(reward->score(reward, NULL, &(orw_scored){1, i, trial.samples + index * D, conditions}, &score));
+        if (isfinite(score)) return ORW_OK;
+    }
+    return orw_error(ORW_ERR_INPUT,
+                     "%s failed on all %d samples of the data that were tried, expected a finite score for some",
+                     reward->label, count);
+}
+
 orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, const char *argument) {
     orw_reward made = *kind;
+    const orw_trial trial = trial_of(host);
     const size_t D = (size_t)host->height * (size_t)host->width * (size_t)host->channels;
     const size_t width = host->example ? (size_t)host->condition_width : 0;
     float score[TRIED] = {0}, *grey = calloc(TRIED * D + 1, sizeof *grey);
     int *conditions = calloc(TRIED * width + 1, sizeof *conditions);
     const orw_scored samples = {
-        .count = TRIED, .x = rows_to_try ? rows_to_try : grey, .conditions = width ? conditions : NULL};
-    orw_status status = grey && conditions ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for an image");
+        .count = TRIED, .x = trial.samples ? trial.samples : grey, .conditions = width ? conditions : NULL};
+    orw_status status = grey && conditions ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a sample");
     for (size_t i = 0; i < TRIED * width && status == ORW_OK; i++) conditions[i] = host->example[i % width];
     if (status == ORW_OK) status = made.open(&made, host, argument);
     /* Only python: can tell a rejected sample from a mistake. */
     const bool tries = !orw_trial_may_fail(host) || strcmp(kind->name, "python") == 0;
     if (status == ORW_OK && tries) status = made.score(&made, NULL, &samples, score);
+    if (status == ORW_OK && trial.must_score && !isfinite(score[0]) && !isfinite(score[1]))
+        status = find_scored_sample(&made, trial, D, samples.conditions);
     made.close(&made);
     free(conditions);
     free(grey);

@@ -10,6 +10,7 @@
 
 #include "orw/home.h"
 #include "orw/local.h"
+#include "orw/private/context.h"
 #include "worker.h"
 
 const orw_option orw_python_options[] = {
@@ -28,7 +29,7 @@ _Static_assert(5 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's argume
 /* The texts of the words behind the interpreter's. */
 typedef struct arguments {
     char start[160], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[32];
-    char listed[][ORW_PATH];
+    char listed[][ORW_PATH]; /* the preamble follows them */
 } arguments;
 
 static bool is_identifier(const char *text) {
@@ -82,7 +83,10 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
     const int all = trial ? listed_files(host->config, 0, first) : 0, listed = all < MOST_LISTED ? all : MOST_LISTED;
     ORW_CALL(orw_worker_open(self, host, argument));
     orw_worker *me = self->state;
-    arguments *own = me->own = calloc(1, sizeof *own + (size_t)listed * ORW_PATH);
+    const orw_context *context = orw_context_of(host->config);
+    const char *columns = context && context->columns ? context->columns : "";
+    const size_t preamble_size = sizeof adapter + strlen(columns) + 1;
+    arguments *own = me->own = calloc(1, sizeof *own + (size_t)listed * ORW_PATH + preamble_size);
     if (!own) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward");
     const bool named = split(argument, own);
     const char *file = orw_home_expand(own->file);
@@ -91,7 +95,9 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
         return orw_error(ORW_ERR_INPUT, "%s: '%s': %s; expected FILE.py or FILE.py:FUNCTION", me->name, file,
                          strerror(why));
     ORW_CALL(find_interpreter(me));
-    me->preamble = (const char *)adapter;
+    char *preamble = (char *)(own + 1) + (size_t)listed * ORW_PATH;
+    snprintf(preamble, preamble_size, "%s%s%s", (const char *)adapter, columns, *columns ? "\n" : "");
+    me->preamble = preamble;
     me->piece = orw_reward_piece(self, host->config);
     me->tolerant |= orw_on_nan_is(host->config, "skip");
     const bool quiet = trial && prepare_trial(me);
@@ -100,8 +106,8 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
              "import sys; sys.path[:] = filter(None, sys.path); "
              "exec(compile(sys.stdin.buffer.read(%zu), 'orw.adapter', 'exec'))",
              sizeof adapter - 1);
-    snprintf(own->flags, sizeof own->flags, "%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
-             quiet ? "quiet" : "");
+    snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
+             quiet ? "quiet" : "", *columns ? "columns" : "");
     char **word = me->words, *more[] = {"-c", own->start, (char *)file, own->function, own->flags};
     while (*word) word++;
     for (size_t w = 0; w < sizeof more / sizeof *more; w++) *word++ = more[w];

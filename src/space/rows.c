@@ -7,6 +7,7 @@
 
 #include "kinds.h"
 #include "orw/local.h"
+#include "orw/private/columns.h"
 #include "orw/reward.h"
 
 static const orw_columns *columns_of(const orw_space *space) {
@@ -65,9 +66,14 @@ static orw_status add_provenance(const orw_space *space, orw_dictionary *about) 
     return orw_dictionary_set(about, "data.table", "%d columns", columns_of(space)->count);
 }
 
-static const float *trial_samples(const orw_space *space) {
+static orw_trial trial(const orw_space *space) {
     const orw_tabular *table = orw_tabular_of(space->data);
-    return table && table->set.count > 1 ? table->rows : NULL;
+    if (!table || table->set.count < 2) return (orw_trial){0};
+    return (orw_trial){table->rows, table->set.count, orw_columns_are_typed(table->columns)};
+}
+
+static void quantise(const orw_space *space, const float *measured, size_t first, size_t width, float *out) {
+    orw_columns_quantise(columns_of(space), measured, first, width, out);
 }
 
 static orw_status metrics(const orw_space *space, const orw_dataset *test, orw_dictionary *about,
@@ -141,7 +147,8 @@ const orw_space_kind orw_space_rows = {.name = "rows of a table",
                                        .check_rewards = orw_rewards_take_rows,
                                        .add_provenance = add_provenance,
                                        .columns = columns_of,
-                                       .trial_samples = trial_samples,
+                                       .trial = trial,
+                                       .quantise = quantise,
                                        .metrics = metrics,
                                        .write = write_rows,
                                        .read = read_rows,

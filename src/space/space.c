@@ -1,4 +1,5 @@
 /* space.c - finds the sample space of a flow, of data, or of a data set's name. */
+#include <stdlib.h>
 #include <string.h>
 
 #include "kinds.h"
@@ -28,11 +29,21 @@ orw_status orw_space_check_source(const orw_config *config, const char *name) {
     return ORW_OK;
 }
 
-orw_status orw_space_prepare_rewards(const orw_space *space) {
+orw_status orw_space_prepare_rewards(const orw_space *space, const orw_config *config) {
     const orw_columns *columns = space->kind->columns ? space->kind->columns(space) : NULL;
-    return columns ? orw_rewards_name_columns(columns->count, columns->names) : orw_rewards_name_columns(0, NULL);
+    orw_context *context = orw_context_of(config);
+    orw_space_release_rewards(config);
+    if (context && space->kind->trial) context->trial = space->kind->trial(space);
+    if (!columns) return orw_rewards_name_columns(0, NULL);
+    if (context && !(context->columns = strdup(columns->text)))
+        return orw_error(ORW_ERR_SYSTEM, "no memory for %d columns", columns->count);
+    return orw_rewards_name_columns(columns->count, columns->names);
 }
 
-const float *orw_space_trial_samples(const orw_space *space) {
-    return space->kind->trial_samples ? space->kind->trial_samples(space) : NULL;
+void orw_space_release_rewards(const orw_config *config) {
+    orw_context *context = orw_context_of(config);
+    if (!context) return;
+    free(context->columns);
+    context->columns = NULL;
+    context->trial = (orw_trial){0};
 }

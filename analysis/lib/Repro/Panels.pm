@@ -9,7 +9,7 @@ use Exporter 'import';
 use List::Util qw(min uniq);
 use Repro::Controls qw(is_control with_controls);
 use Repro::Measure qw(series values_of);
-use Repro::Rows qw(has_rows histograms most_moved rows_of);
+use Repro::Rows qw(has_rows histograms text_columns most_moved rows_of);
 use Repro::Runs qw(select_settings);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_table write_file write_table);
@@ -172,14 +172,16 @@ sub best {
     my ($sets, @settings) = sets_of_rows($data, @all) or return;
     my (@lines, %seen);
     my @columns = most_moved(12, @$sets);
+    my @texts = text_columns(@$sets);
     my @labels = ('base model', labels_of(@settings));
-    my @own = (@{ $sets->[0]{names} }[@columns], $sets->[0]{class} // ());
+    my @own = (@{ $sets->[0]{names} }[ @columns, @texts ], $sets->[0]{class} // ());
     my @names = reverse map { my $word = $_; $word .= '_' while $seen{$word}++; $word } reverse 'setting', 'reward', @own;
     for my $s (0 .. $#$sets) {
         my @rows = sort { $b->{reward} <=> $a->{reward} } @{ $sets->[$s]{rows} };
         for my $one (@rows[ 0 .. min(2, $#rows) ]) {
             push @lines, {};
-            @{ $lines[-1] }{@names} = ($labels[$s], (map { 0 + sprintf '%.5g', $_ } $one->{reward}, @{ $one->{x} }[@columns]), $one->{class});
+            @{ $lines[-1] }{@names} = ($labels[$s], (map { 0 + sprintf '%.5g', $_ } $one->{reward}, @{ $one->{x} }[@columns]),
+                @{ $one->{x} }[@texts], $one->{class});
         }
     }
     write_table("$data/$name.dat", \@names, @lines);

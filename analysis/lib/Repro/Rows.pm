@@ -7,7 +7,7 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(first max min sum);
 use Repro::Table qw(content_of number);
-our @EXPORT_OK = qw(has_rows rows_of most_moved histograms);
+our @EXPORT_OK = qw(has_rows rows_of text_columns most_moved histograms);
 
 sub has_rows { return defined $_[0]{about}{'data.table'} }
 
@@ -27,8 +27,8 @@ sub rows_of {
         @names = @all[ 0 .. $count - 1 ];
         $class = $reward > $count ? $all[$count] : undef;
         for my $cells (grep { @$_ == @all && defined number($_->[$reward]) && !($unscored && $_->[$unscored]) } @lines) {
-            my @x = map { number($_) } @$cells[ 0 .. $count - 1 ];
-            push @rows, { x => \@x, class => plain($cells->[$count]), reward => $cells->[$reward] } unless grep { !defined } @x;
+            my @x = map { number($_) // plain($_) } @$cells[ 0 .. $count - 1 ];
+            push @rows, { x => \@x, class => plain($cells->[$count]), reward => $cells->[$reward] };
         }
     }
     return @rows ? { names => \@names, class => $class, rows => \@rows } : ();
@@ -37,13 +37,18 @@ sub rows_of {
 sub column { my ($set, $c) = @_; return map { $_->{x}[$c] } @{ $set->{rows} } }
 sub mean { return sum(@_) / @_ }
 
-# Of the columns that vary in the first set, at most so many: those whose mean moves by most of its deviations. In the table's order.
+sub is_text { my ($c, @sets) = @_; return scalar grep { !defined number($_) } map { column($_, $c) } @sets }
+
+# The columns of categories.
+sub text_columns { my @sets = @_; return grep { is_text($_, @sets) } 0 .. $#{ $sets[0]{names} } }
+
+# Of the numeric columns that vary in the first set, at most so many: those whose mean moves by most of its deviations. In the table's order.
 sub most_moved {
     my ($most, $base, @others) = @_;
     my %moved;
     for my $c (0 .. $#{ $base->{names} }) {
         my @values = column($base, $c);
-        next if min(@values) == max(@values);
+        next if is_text($c, $base, @others) || min(@values) == max(@values);
         my $mean = mean(@values);
         my $deviation = sqrt mean(map { ($_ - $mean)**2 } @values);
         $moved{$c} = max(0, map { abs(mean(column($_, $c)) - $mean) / $deviation } @others);

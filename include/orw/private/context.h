@@ -13,11 +13,20 @@ typedef enum orw_mode {
     ORW_MODE_ESTIMATE  /* times a few samples of each step; models that would be trained keep their initial values */
 } orw_mode;
 
+/* Samples to try a reward on before any training. */
+typedef struct orw_trial {
+    const float *samples; /* [count], at least two; borrowed. NULL: zeros */
+    int count;
+    bool must_score; /* a reward that scores none of them is refused */
+} orw_trial;
+
 typedef struct orw_context {
     orw_mode mode;                   /* set by orw_program_set_mode */
     const orw_config *common;        /* the configuration without the keys that groups set */
     struct orw_job_table *table;     /* receives what inspecting and estimating find; may be NULL */
     struct orw_estimator *estimator; /* in ORW_MODE_ESTIMATE */
+    orw_trial trial;                 /* these two are set by orw_space_prepare_rewards */
+    char *columns;                   /* the text of the samples' orw_columns; NULL: they have none */
 } orw_context;
 
 /* The context is borrowed, and must outlive the use of all configurations that share it. */

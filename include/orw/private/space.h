@@ -5,6 +5,7 @@
 
 #include "orw/latent.h"
 #include "orw/metrics.h"
+#include "orw/private/context.h"
 #include "orw/store.h"
 
 typedef struct orw_space_kind orw_space_kind;
@@ -66,7 +67,7 @@ struct orw_space_kind {
     orw_status (*check_rewards)(const char *key, const char *expression, bool list);
     orw_status (*add_provenance)(const orw_space *space, orw_dictionary *about);
     const orw_columns *(*columns)(const orw_space *space); /* what rewards may call the numbers of a sample */
-    const float *(*trial_samples)(const orw_space *space); /* to try a reward on, where zeros are no valid sample */
+    orw_trial (*trial)(const orw_space *space);            /* where zeros are no valid sample */
 
     /* Metrics; both optional. */
     /* Numbers [first, first + width) of what metrics see of one sample, rounded as a stored sample is. */
@@ -90,8 +91,9 @@ orw_space orw_space_resolve(orw_space space);
 const orw_space_kind *orw_space_kind_of_source(const char *name); /* of a value of data.set */
 /* ORW_ERR_INPUT where a key is set that belongs to another source than `name`. */
 orw_status orw_space_check_source(const orw_config *config, const char *name);
-/* Tells the rewards that are opened from now on what the numbers of a sample are called. */
-orw_status orw_space_prepare_rewards(const orw_space *space);
-const float *orw_space_trial_samples(const orw_space *space); /* two of them; NULL: zeros will do */
+/* Gives the rewards of this configuration the names of a sample's numbers, and samples to be tried on. The space's data
+ * are borrowed until the release. */
+orw_status orw_space_prepare_rewards(const orw_space *space, const orw_config *config);
+void orw_space_release_rewards(const orw_config *config);
 
 #endif

@@ -10,6 +10,11 @@
 void orw_draft_clear(orw_table_draft *draft) {
     orw_dataset *set = draft->table ? &draft->table->set : NULL;
     for (int c = 0; draft->names && c < draft->width; c++) free(draft->names[c]);
+    for (int c = 0; draft->typed && c < draft->width; c++) {
+        json_decref(draft->typed[c].codes);
+        json_decref(draft->typed[c].labels);
+    }
+    free(draft->typed);
     free(draft->names);
     free(draft->place);
     free(draft->least);
@@ -58,6 +63,16 @@ static int find_without_unit(const orw_table_draft *draft, const char *name) {
         if (strncasecmp(draft->names[c], name, length) == 0 && unit_of(draft->names[c]) == draft->names[c] + length)
             column = c, found++;
     return found == 1 ? column : -1;
+}
+
+orw_status orw_draft_find(const orw_table_draft *draft, const char *key, const char *word, int *column) {
+    ORW_LOCAL(orw_free) char *name = plain_name(word);
+    if (!name) return orw_error(ORW_ERR_SYSTEM, "no memory for a name");
+    for (int exact = 1; exact >= 0; exact--)
+        for (*column = 0; *column < draft->width; ++*column)
+            if ((exact ? strcmp : strcasecmp)(draft->names[*column], name) == 0) return ORW_OK;
+    *column = find_without_unit(draft, name);
+    return *column < 0 ? refuse_name(draft, key, name) : ORW_OK;
 }
 
 /* Between blanks, "load (kN)" also reads as two words. A key may name the first, or drop the last word of the header.
@@ -213,14 +228,14 @@ static bool counts_rows(const orw_tabular *table, int c) {
     return true;
 }
 
-/* What is read rightly, but may not be meant. */
-static void doubt(const orw_table_draft *draft) {
+void orw_draft_warn(const orw_table_draft *draft) {
     enum { ENOUGH = 10 };
     const orw_tabular *table = draft->table;
     const orw_columns *columns = table->columns;
     for (int c = 0; c < columns->count; c++) {
         const double range = draft->most[c] - draft->least[c];
-        if (table->set.count >= ENOUGH && counts_rows(table, c))
+        if (draft->typed && draft->typed[c].type.kind != ORW_COLUMN_REAL) continue;
+        if (!draft->typed && table->set.count >= ENOUGH && counts_rows(table, c))
             orw_warn("%s: column '%s' only counts the rows; data.drop leaves it out", draft->path, columns->names[c]);
         else if (range > 0 && range < 100 * FLT_EPSILON * fmax(fabs(columns->mean[c]), FLT_MIN))
             orw_warn("%s: column '%s' varies by %.3g around %.9g, which float32 hardly resolves; subtract an offset",
@@ -241,6 +256,5 @@ orw_status orw_draft_finish(orw_table_draft *draft) {
     ORW_CALL(orw_columns_make(&table->set, names, mean, mean + D,
                               draft->class_at >= 0 ? draft->names[draft->class_at] : NULL, &table->columns));
     ORW_CALL(orw_summary_check(draft));
-    doubt(draft);
     return orw_dataset_seal(&table->set);
 }

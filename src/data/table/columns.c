@@ -1,13 +1,33 @@
 /* columns.c - names and standardisation of a table's columns, as JSON:
- * {"names": [..], "mean": [..], "scale": [..], "class": NAME, "classes": [..]}, the last two where there are any. */
+ * {"names": [..], "mean": [..], "scale": [..], "class": NAME, "classes": [..]}, the last two where there are any.
+ * Typed columns add "types" (type_text.c), the "omitted" identifiers, and the "settings" that they were made with. */
 #include <float.h>
 #include <jansson.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/textfile.h"
+#include "orw/local.h"
 #include "table.h"
+
+/* What the public structure has no room for stands behind it. */
+typedef struct typed_columns {
+    orw_columns columns;
+    orw_column_type types[];
+} typed_columns;
+
+const orw_column_type *orw_columns_types(const orw_columns *columns) {
+    return orw_columns_are_typed(columns) ? ((const typed_columns *)columns)->types : NULL;
+}
+
+bool orw_columns_are_typed(const orw_columns *columns) {
+    return json_object_get(columns->json, "types") != NULL;
+}
+
+/* The numbers that column c has in z. */
+static int width_of(const orw_columns *columns, const orw_column_type *types, int c) {
+    return columns->scale[c] == 0 ? 0 : types ? orw_column_width(&types[c]) : 1;
+}
 
 static bool is_name(const json_t *value) {
     const char *text = json_string_value(value);
@@ -31,7 +51,9 @@ static bool take_numbers(const json_t *list, int count, double least, double *nu
     return json_array_size(list) == (size_t)count;
 }
 
-static orw_status fill(orw_columns *c) {
+static orw_status fill(typed_columns *typed) {
+    orw_columns *c = &typed->columns;
+    const json_t *types = json_object_get(c->json, "types");
     const json_t *names = json_object_get(c->json, "names"), *classes = json_object_get(c->json, "classes");
     const json_t *class_column = json_object_get(c->json, "class");
     const size_t count = json_array_size(names), named = json_array_size(classes);
@@ -51,7 +73,12 @@ static orw_status fill(orw_columns *c) {
            take_numbers(json_object_get(c->json, "mean"), c->count, -FLT_MAX, c->mean) &&
            take_numbers(json_object_get(c->json, "scale"), c->count, 0, c->scale) &&
            (!class_column || is_name(class_column));
-    for (int i = 0; good && i < c->count; i++) c->varying += c->scale[i] > 0;
+    for (int i = 0; good && i < c->count; i++) {
+        if (types && (json_array_size(types) != count ||
+                      !orw_column_from_json(json_array_get(types, (size_t)i), &typed->types[i])))
+            return orw_error(ORW_ERR_INPUT, "columns: expected a valid type for column '%s'", c->names[i]);
+        c->varying += width_of(c, types ? typed->types : NULL, i);
+    }
     if (good) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "columns: expected JSON with 1 to %d names, and a mean and a scale for each",
                      ORW_MOST_COLUMNS);
@@ -59,13 +86,15 @@ static orw_status fill(orw_columns *c) {
 
 /* Takes `json` over, which may be NULL. */
 static orw_status of_json(json_t *json, orw_columns **columns) {
-    *columns = calloc(1, sizeof **columns);
+    const size_t types = json_array_size(json_object_get(json, "types"));
+    typed_columns *typed = calloc(1, sizeof *typed + (types <= ORW_MOST_COLUMNS ? types : 0) * sizeof *typed->types);
+    *columns = (orw_columns *)typed;
     if (!*columns) {
         json_decref(json);
         return orw_error(ORW_ERR_SYSTEM, "no memory for columns");
     }
     (*columns)->json = json;
-    const orw_status status = fill(*columns);
+    const orw_status status = fill(typed);
     if (status != ORW_OK) orw_columns_destroy(columns);
     return status;
 }
@@ -99,14 +128,64 @@ void orw_columns_destroy(orw_columns **columns) {
     *columns = NULL;
 }
 
+void orw_columns_log_types(const orw_columns *columns) {
+    const orw_column_type *types = orw_columns_types(columns);
+    json_t *omitted = json_object_get(columns->json, "omitted");
+    if (!types) return;
+    orw_log("data: the columns' types (data.types corrects them, data.fix sets bounds and values):");
+    for (int c = 0; c < columns->count; c++) {
+        char text[ORW_FORMATTED] = "";
+        orw_column_type type = types[c];
+        if (columns->scale[c] == 0)
+            type = (orw_column_type){.count = 1, .values = {(float)columns->mean[c]}, .labels = type.labels};
+        orw_column_describe(&type, text, sizeof text);
+        orw_log("  %-20s %s", columns->names[c], text);
+    }
+    for (void *at = json_object_iter(omitted); at; at = json_object_iter_next(omitted, at))
+        orw_log("  %-20s id, left out", json_object_iter_key(at));
+}
+
+/* ---------------------------------------------------------------- rows and vectors ------------------------------ */
+
+/* These two handle one cell, whose numbers begin at z. `types` may be NULL. */
+static void encode(const orw_columns *columns, const orw_column_type *types, int c, float value, float *z) {
+    double t[ORW_MOST_LEVELS];
+    const int width = width_of(columns, types, c);
+    t[0] = value;
+    if (types) orw_column_encode(&types[c], value, t);
+    for (int k = 0; k < width; k++) z[k] = (float)((t[k] - columns->mean[c]) / columns->scale[c]);
+}
+
+static float decode(const orw_columns *columns, const orw_column_type *types, int c, const float *z) {
+    double t[ORW_MOST_LEVELS];
+    const int width = width_of(columns, types, c);
+    if (width < 1) return (float)columns->mean[c];
+    for (int k = 0; k < width; k++) t[k] = columns->mean[c] + columns->scale[c] * (double)z[k];
+    return types ? orw_column_decode(&types[c], t) : (float)t[0];
+}
+
 void orw_columns_standardise(const orw_columns *columns, int count, const float *rows, float *z) {
-    for (int i = 0; i < count; i++, rows += columns->count)
-        for (int c = 0; c < columns->count; c++)
-            if (columns->scale[c] > 0) *z++ = (float)(((double)rows[c] - columns->mean[c]) / columns->scale[c]);
+    const orw_column_type *types = orw_columns_types(columns);
+    for (int i = 0; i < count; i++)
+        for (int c = 0; c < columns->count; z += width_of(columns, types, c++)) encode(columns, types, c, *rows++, z);
 }
 
 void orw_columns_restore(const orw_columns *columns, int count, const float *z, float *rows) {
+    const orw_column_type *types = orw_columns_types(columns);
     for (int i = 0; i < count; i++)
-        for (int c = 0; c < columns->count; c++)
-            *rows++ = (float)(columns->mean[c] + (columns->scale[c] > 0 ? columns->scale[c] * (double)*z++ : 0));
+        for (int c = 0; c < columns->count; z += width_of(columns, types, c++)) *rows++ = decode(columns, types, c, z);
+}
+
+void orw_columns_quantise(const orw_columns *columns, const float *z, size_t first, size_t width, float *out) {
+    const orw_column_type *types = orw_columns_types(columns);
+    size_t start = 0;
+    memcpy(out, z + first, width * sizeof *out);
+    for (int c = 0; types && start < first + width; c++) {
+        float cell[ORW_MOST_LEVELS];
+        const size_t end = start + (size_t)width_of(columns, types, c);
+        if (end > first) encode(columns, types, c, decode(columns, types, c, z + start), cell);
+        for (size_t k = start > first ? start : first; k < end && k < first + width; k++)
+            out[k - first] = cell[k - start];
+        start = end;
+    }
 }

@@ -73,12 +73,12 @@ static size_t count_digits(const char *cell) {
     return count;
 }
 
-/* Digits in numbers, in rows that the sign parts. */
+/* The digits in numeric cells, over the rows that this delimiter splits. */
 static size_t merit_of(head *h, char separator) {
     size_t digits = 0;
     for (rewind_head(h, separator); orw_layout_next(&h->row, 0);)
         for (int c = 0; c < h->row.count && h->row.count > 1 && !h->row.comment; c++)
-            if (orw_is_number(h->row.cells[c])) digits += count_digits(h->row.cells[c]);
+            if (orw_is_number_or_percentage(h->row.cells[c])) digits += count_digits(h->row.cells[c]);
     return digits;
 }
 
@@ -100,17 +100,31 @@ static char find_separator(head *h, bool decimal_comma) {
 
 /* ---------------------------------------------------------------- the header ------------------------------------ */
 
-static void find_numeric(head *h, orw_layout_of_text *layout) {
-    int numbers[ORW_ROW_CELLS] = {0}, most = 0;
-    for (rewind_head(h, layout->separator); orw_layout_next(&h->row, 0);)
+/* Marks the columns in which more than half as many cells match as in the best one. Returns the matches of that. */
+static int mark_columns(head *h, char separator, bool (*matches)(const char *cell), bool *marked) {
+    int counts[ORW_ROW_CELLS] = {0}, most = 0;
+    for (rewind_head(h, separator); orw_layout_next(&h->row, 0);)
         for (int c = 0; c < h->row.count && !h->row.comment; c++)
-            if (orw_is_number(h->row.cells[c]) && ++numbers[c] > most) most = numbers[c];
-    for (int c = 0; c < ORW_ROW_CELLS; c++) layout->numeric += layout->numbers[c] = 2 * numbers[c] > most;
+            if (matches(h->row.cells[c]) && ++counts[c] > most) most = counts[c];
+    for (int c = 0; c < ORW_ROW_CELLS; c++) marked[c] = 2 * counts[c] > most;
+    return most;
+}
+
+static void find_numeric(head *h, orw_layout_of_text *layout) {
+    const int plain = mark_columns(h, layout->separator, orw_is_number, layout->numbers);
+    layout->percentages =
+        mark_columns(h, layout->separator, orw_is_number_or_percentage, layout->quantities) > 2 * plain;
+    if (layout->percentages) memcpy(layout->numbers, layout->quantities, sizeof layout->numbers);
+    for (int c = 0; c < ORW_ROW_CELLS; c++) layout->numeric += layout->numbers[c];
+}
+
+static bool is_number(const orw_layout_of_text *layout, const char *cell) {
+    return layout->percentages ? orw_is_number_or_percentage(cell) : orw_is_number(cell);
 }
 
 int orw_layout_numbers(const orw_layout_of_text *layout, const orw_rows *row) {
     int count = 0;
-    for (int c = 0; c < row->count; c++) count += layout->numbers[c] && orw_is_number(row->cells[c]);
+    for (int c = 0; c < row->count; c++) count += layout->numbers[c] && is_number(layout, row->cells[c]);
     return count;
 }
 
@@ -129,7 +143,7 @@ static void find_widest(head *h, orw_layout_of_text *layout) {
 static bool may_be_header(const orw_layout_of_text *layout, const orw_rows *row) {
     int texts = 0, unnamed = 0;
     for (int c = 0; c < row->count; c++) {
-        texts += layout->numbers[c] && *row->cells[c] && !orw_is_number(row->cells[c]);
+        texts += layout->numbers[c] && *row->cells[c] && !is_number(layout, row->cells[c]);
         unnamed += layout->numbers[c] && !*row->cells[c] && !texts && !unnamed;
     }
     return 2 * texts > layout->numeric - unnamed;
@@ -268,7 +282,22 @@ static orw_status read_line_number(const char *told, int *line) {
                      told, LINES);
 }
 
-orw_status orw_layout_find(const char *path, char *text, const orw_config *config, orw_layout_of_text *layout) {
+/* Without numbers to go by, the header is the first row, unless it is `told`. */
+static void find_text_layout(head *h, bool told, orw_layout_of_text *layout) {
+    rewind_head(h, ',');
+    orw_rows_begin(&h->row, h->copy);
+    layout->separator = h->row.separator;
+    for (rewind_head(h, layout->separator); !layout->width && orw_layout_next(&h->row, 0);) {
+        if (h->row.comment || h->row.line < layout->header || strncmp(h->row.cells[0], "sep=", 4) == 0) continue;
+        if (!told) layout->header = h->row.line;
+        layout->width = layout->widest = h->row.count;
+    }
+    layout->first = layout->header + 1;
+    for (int c = 0; c < layout->width; c++) layout->filled[c] = true;
+}
+
+orw_status orw_layout_find(const char *path, char *text, const orw_config *config, bool typed,
+                           orw_layout_of_text *layout) {
     const char *header = orw_config_text(config, "data.header");
     const bool told = strcmp(header, "auto") != 0;
     const size_t length = length_of_head(text);
@@ -279,9 +308,13 @@ orw_status orw_layout_find(const char *path, char *text, const orw_config *confi
     layout->separator = find_separator(&h, strcmp(orw_config_text(config, "data.decimal"), "comma") == 0);
     for (char *tab = text; layout->separator == ' ' && (tab = strchr(tab, '\t'));) *tab = ' ';
     find_numeric(&h, layout);
-    if (layout->numeric == 0)
+    if (layout->numeric == 0 && !typed)
         return orw_error(ORW_ERR_INPUT, "%s: found no row of numbers, expected a table in CSV or TSV", path);
     if (told) ORW_CALL(read_line_number(header, &layout->header));
+    if (layout->numeric == 0) {
+        find_text_layout(&h, told, layout);
+        return ORW_OK;
+    }
     find_widest(&h, layout);
     if (!told) ORW_CALL(find_header(path, &h, layout));
     find_first(&h, told, layout);

@@ -62,3 +62,17 @@ bool orw_number_read(const char *cell, orw_decimal mark, double *value) {
 bool orw_is_number(const char *cell) {
     return orw_number_read(cell, ORW_POINT, NULL) || orw_number_read(cell, ORW_COMMA, NULL);
 }
+
+bool orw_cell_read(const char *cell, orw_decimal mark, double *value) {
+    const size_t length = strlen(cell);
+    char number[LONGEST + 1];
+    if (length == 0 || length > LONGEST || cell[length - 1] != '%') return orw_number_read(cell, mark, value);
+    snprintf(number, sizeof number, "%.*s", (int)length - 1, cell);
+    if (!orw_number_read(orw_text_trim(number), mark, value)) return false;
+    if (value) *value /= 100;
+    return true;
+}
+
+bool orw_is_number_or_percentage(const char *cell) {
+    return orw_cell_read(cell, ORW_POINT, NULL) || orw_cell_read(cell, ORW_COMMA, NULL);
+}

@@ -4,7 +4,7 @@
 
 #include "orw/home.h"
 #include "orw/local.h"
-#include "table.h"
+#include "typed.h"
 
 #define STAGE ORW_STAGE_LATER ORW_STAGE_DATA
 enum { HELD_OUT = 10, FEWEST_ROWS = 2 * HELD_OUT };
@@ -37,7 +37,9 @@ static orw_status refuse_changed(const orw_config *config, const orw_option *opt
 
 orw_status orw_tabular_check_keys(const orw_config *config, const char *name) {
     if (orw_tabular_is_named(name)) return ORW_OK;
-    return refuse_changed(config, orw_tabular_options, ORW_FORMAT("%s is no table; expected table:FILE", name));
+    const char *why = ORW_FORMAT("%s is no table; expected table:FILE", name);
+    if (orw_types_are_asked(config)) ORW_CALL(refuse_changed(config, orw_column_type_options, why));
+    return refuse_changed(config, orw_tabular_options, why);
 }
 
 /* The first bytes tell the format, whatever the file is called. */
@@ -55,16 +57,18 @@ static orw_status read_file(orw_table_draft *draft, const char *inside) {
         return orw_draft_read_array(draft, true, inside);
     if (inside || strncmp(start, "\223NUMPY", 6) == 0 || strncmp(start, "PK\3\4", 4) == 0)
         return orw_draft_read_array(draft, false, inside);
-    if (format && (strncmp(start, "PAR1\x15", 5) == 0 || strncmp(start, "MATLAB 5", 8) == 0 || *start == '\x80' ||
+    const bool is_pickle = start[0] == '\x80' && (uint8_t)start[1] < '\t'; /* not a euro sign in Windows-1252 */
+    if (format && (strncmp(start, "PAR1\x15", 5) == 0 || strncmp(start, "MATLAB 5", 8) == 0 || is_pickle ||
                    strncmp(start, "version https", 13) == 0))
         return orw_error(ORW_ERR_INPUT, "%s: is %s, expected CSV, TSV, NumPy or HDF5", draft->path, format);
     return orw_draft_read_text(draft);
 }
 
-orw_status orw_tabular_open(const char *name, const orw_config *config, orw_dataset **dataset) {
+static orw_status open_as(const char *name, const orw_config *config, const orw_columns *known, orw_dataset **dataset) {
     char path[PATH_MAX];
     const char *rest = "", *inside = NULL;
     ORW_LOCAL(orw_draft_clear) orw_table_draft draft = {.path = path, .config = config};
+    if (known && orw_columns_are_typed(known)) draft.known = known;
     *dataset = NULL;
     if (!orw_dataset_is(name, "table", &rest) || !*rest)
         return orw_error(ORW_ERR_INPUT, "%s: expected table:FILE or table:FILE:/SET", name);
@@ -78,9 +82,17 @@ orw_status orw_tabular_open(const char *name, const orw_config *config, orw_data
     snprintf(draft.table->set.name, sizeof draft.table->set.name, "table:%s", rest + (basename(path) - path));
     ORW_CALL(read_file(&draft, inside));
     ORW_CALL(orw_draft_finish(&draft));
+    if (draft.typed)
+        ORW_CALL(orw_draft_apply_types(&draft));
+    else
+        orw_draft_warn(&draft);
     *dataset = &draft.table->set;
     draft.table = NULL;
     return ORW_OK;
+}
+
+orw_status orw_tabular_open(const char *name, const orw_config *config, orw_dataset **dataset) {
+    return open_as(name, config, NULL, dataset);
 }
 
 /* ---------------------------------------------------------------- in an experiment ------------------------------ */
@@ -114,13 +126,14 @@ static orw_status check_learnable(const orw_dataset *set) {
         return orw_error(ORW_ERR_INPUT, "%s: found %d rows, expected at least %d to learn from", set->name, set->count,
                          FEWEST_ROWS);
     if (orw_tabular_of(set)->columns->varying) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: found all rows equal, expected a column that varies", set->name);
+    return orw_error(ORW_ERR_INPUT, "%s: found all rows equal, expected a column that varies%s", set->name,
+                     orw_columns_are_typed(orw_tabular_of(set)->columns) ? " under data.fix" : "");
 }
 
 static orw_status split(const orw_config *config, orw_images *parts) {
     const char *test = orw_config_text(config, "data.test");
     if (*test) {
-        ORW_CALL(orw_blame("data.test", orw_tabular_open(test, config, &parts->test)));
+        ORW_CALL(orw_blame("data.test", open_as(test, config, orw_tabular_of(parts->train)->columns, &parts->test)));
         return take_columns(parts->test, orw_tabular_of(parts->train)->columns, "data.set", false);
     }
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *all = parts->train;
@@ -130,7 +143,8 @@ static orw_status split(const orw_config *config, orw_images *parts) {
 orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of, orw_dictionary *about,
                             orw_images *parts) {
     *parts = (orw_images){0};
-    ORW_CALL(orw_tabular_open(orw_config_text(config, "data.set"), config, &parts->train));
+    if (known) ORW_CALL(orw_types_check_settings(config, known, of));
+    ORW_CALL(open_as(orw_config_text(config, "data.set"), config, known, &parts->train));
     ORW_CALL(check_learnable(parts->train));
     if (known) ORW_CALL(take_columns(parts->train, known, of, true));
     orw_dataset_tell(parts->train);

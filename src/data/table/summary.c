@@ -107,7 +107,8 @@ static const char *statistic_in(const orw_table_draft *draft, int i, int n) {
     unsigned kinds = columns->varying > 1 ? ~0u : columns->varying ? 1u << SUM : 0;
     bool central = true;
     for (int c = 0; c < columns->count && kinds; c++) {
-        if (columns->scale[c] > 0) kinds &= statistics_like(draft, c, n, row[c]);
+        if (columns->scale[c] == 0) continue;
+        kinds &= statistics_like(draft, c, n, row[c]);
         central = central && fabs(draft->least[c] + draft->most[c] - 2.0 * row[c]) <= 1e-4 * columns->scale[c];
     }
     if (!kinds || central) return NULL;

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../sets.h"
-#include "orw/tabular.h"
 #include "orw/textfile.h"
+#include "type.h"
 
 #define ORW_FORMULA_SIGNS "=+-@" /* what a spreadsheet's formula may begin with */
 
@@ -26,7 +26,14 @@ orw_status orw_columns_make(const orw_dataset *of, const char *const *names, con
 typedef enum orw_decimal { ORW_POINT, ORW_COMMA, ORW_EITHER } orw_decimal;
 /* Is the cell a number with this decimal mark? The other mark, a blank or an apostrophe may part thousands. */
 bool orw_number_read(const char *cell, orw_decimal mark, double *value);
-bool orw_is_number(const char *cell); /* with either */
+bool orw_is_number(const char *cell);                                  /* with either */
+bool orw_cell_read(const char *cell, orw_decimal mark, double *value); /* also a percentage: 5% is 0.05 */
+bool orw_is_number_or_percentage(const char *cell);
+
+/* ---- windows1252.c */
+
+/* Replaces the text by one in which the bytes that are not UTF-8 are read in this encoding. */
+orw_status orw_text_from_windows1252(const char *path, char **text);
 
 /* ---- preamble.c */
 
@@ -45,17 +52,21 @@ bool orw_header_looks_split(char *const *cells, int count);
 /* ---- layout.c: where a text's header and numbers stand */
 
 typedef struct orw_layout_of_text {
-    char separator;              /* a blank: any number of them */
-    int header, first;           /* lines: of the names (0: there are none), and from which on rows are data */
-    int width;                   /* cells of the first row of data */
-    int widest;                  /* cells of the longest row of numbers, empty ones included */
-    bool row_names;              /* rows begin with a name, for which the header has no cell */
-    int numeric;                 /* columns that mostly hold numbers */
-    bool numbers[ORW_ROW_CELLS]; /* which these are */
-    bool filled[ORW_ROW_CELLS];  /* columns that hold anything, in rows of data */
+    char separator;                 /* a blank: any number of them */
+    int header, first;              /* lines: of the names (0: there are none), and from which on rows are data */
+    int width;                      /* cells of the first row of data */
+    int widest;                     /* cells of the longest row of numbers, empty ones included */
+    bool row_names;                 /* rows begin with a name, for which the header has no cell */
+    int numeric;                    /* columns that mostly hold numbers */
+    bool numbers[ORW_ROW_CELLS];    /* which these are */
+    bool quantities[ORW_ROW_CELLS]; /* columns that mostly hold numbers or percentages */
+    bool percentages;               /* they count as numbers, for lack of others; otherwise "5%" may be a name */
+    bool filled[ORW_ROW_CELLS];     /* columns that hold anything, in rows of data */
 } orw_layout_of_text;
-/* By the text's first lines, and by data.header and data.decimal. Where blanks part the cells, tabs become blanks. */
-orw_status orw_layout_find(const char *path, char *text, const orw_config *config, orw_layout_of_text *layout);
+/* By the text's first lines, and by data.header and data.decimal. Where blanks part the cells, tabs become blanks.
+ * A `typed` table may be all text. */
+orw_status orw_layout_find(const char *path, char *text, const orw_config *config, bool typed,
+                           orw_layout_of_text *layout);
 /* As orw_rows_next. Cells that a short row lacks are NULL, up to `width`; empty ones are "". */
 bool orw_layout_next(orw_rows *row, int width);
 /* The cells of a row that was read with this `width`, with the empty ones at its end. */
@@ -73,6 +84,23 @@ typedef struct orw_summary_label { /* the first cell that names a kind of statis
     bool is_class;
 } orw_summary_label;
 
+typedef struct orw_constraint {
+    float low, high; /* NaN: none */
+    int count;
+    float values[ORW_MOST_LEVELS]; /* ascending */
+} orw_constraint;
+
+typedef struct orw_typed_column {
+    const char *name;
+    orw_column_type type;
+    bool declared;  /* its kind is given, not inferred */
+    bool inherited; /* its whole type is that of a known column */
+    json_t *codes;  /* the number of each text; NULL: it is read as numbers */
+    bool free_text; /* its texts are too many or too long for categories */
+    json_t *labels; /* owns those of the type */
+    orw_constraint constraint;
+} orw_typed_column;
+
 enum { ORW_LEFT_OUT = -1, ORW_CLASS = -2 };
 typedef struct orw_table_draft {
     const char *path;
@@ -85,16 +113,22 @@ typedef struct orw_table_draft {
     int capacity;         /* rows */
     double *least, *most; /* [columns], before they are rounded to float32 */
     orw_summary_label statistics[ORW_STATISTICS];
+    orw_decimal mark;         /* once a text has been read */
+    const orw_columns *known; /* typed columns that the table is read as; may be NULL */
+    orw_typed_column *typed;  /* by place, with room for `width`; NULL: the columns have no types */
 } orw_table_draft;
 void orw_draft_clear(orw_table_draft *draft);
 /* The file's columns, of which the keys choose. `names` NULL: x0, x1, ..; `filled` (may be NULL) then says which
  * count. */
 orw_status orw_draft_name(orw_table_draft *draft, int width, char *const *names, const bool *filled);
+/* The file's column that `key` means by a word. */
+orw_status orw_draft_find(const orw_table_draft *draft, const char *key, const char *word, int *column);
 orw_status orw_draft_add_row(orw_table_draft *draft);
 /* False: float32 has no such number. */
 bool orw_draft_put(orw_table_draft *draft, int row, int place, double value);
 /* Standardisation and digest, once rows and labels are there. */
 orw_status orw_draft_finish(orw_table_draft *draft);
+void orw_draft_warn(const orw_table_draft *draft); /* then: of columns that count rows, or that float32 blurs */
 
 /* ---- summary.c */
 

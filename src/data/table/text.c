@@ -8,12 +8,12 @@
 
 #include "../folder.h"
 #include "orw/local.h"
-#include "table.h"
+#include "typed.h"
 
-typedef struct doubt {
+typedef struct located_cell {
     const char *cell;
     int line, row, column; /* column: of the file */
-} doubt;
+} located_cell;
 
 typedef struct reading {
     orw_table_draft *draft;
@@ -23,12 +23,13 @@ typedef struct reading {
     char *header[ORW_ROW_CELLS + 1]; /* as it stands in the text */
     orw_decimal mark;
     int decided; /* the line that shows the mark; 0: none does */
-    doubt *doubts;
-    size_t doubt_count, doubt_room;
+    located_cell *deferred;
+    size_t deferred_count, deferred_capacity;
     orw_texts classes; /* texts and lines, [rows] */
     int class_room;
     int widest; /* cells of the longest row of data */
     int passed; /* lines that look like rows and are none */
+    bool percentages;
 } reading;
 
 static void clear(reading **self) {
@@ -37,7 +38,7 @@ static void clear(reading **self) {
     for (int i = 0; i < r->classes.found; i++) free(r->classes.texts[i]);
     free(r->classes.texts);
     free(r->classes.lines);
-    free(r->doubts);
+    free(r->deferred);
     free(r->text);
     free(r);
 }
@@ -57,56 +58,60 @@ static orw_status refuse_cell(const reading *r, int line, int column, const char
 static orw_status refuse_text(const reading *r, int column, const char *cell) {
     const char *hint = "";
     const int line = r->row.line;
-    if (orw_is_number(cell))
+    if (orw_is_number_or_percentage(cell))
         return refuse_cell(r, line, column, cell,
                            ORW_FORMAT("a decimal %s, as %s", r->mark == ORW_COMMA ? "comma" : "point",
                                       r->decided ? ORW_FORMAT("in line %d", r->decided) : "data.decimal says"));
-    if (!r->layout.numbers[column])
-        hint = *cell ? "; data.drop leaves a column out, data.class takes it for classes"
+    if (!r->layout.quantities[column])
+        hint = *cell ? "; data.drop leaves a column out, data.class takes it for classes, data.types for categories"
                      : "; data.drop leaves a column out";
     else if (*cell && r->draft->table->set.count == 1 && r->layout.header == 0)
         hint = "; if this line is the header, name it in data.header";
     else if (*cell && line == r->layout.header + 1 && orw_layout_numbers(&r->layout, &r->row) == 0)
         hint = "; a line of units is passed over if data.header names the line above";
+    else if (*cell && r->draft->typed)
+        hint = "; data.types can make the column a category or an id";
     return refuse_cell(r, line, column, cell, ORW_FORMAT("a number%s", hint));
 }
 
-static orw_status put(reading *r, doubt at, double value) {
+static orw_status put(reading *r, located_cell at, double value) {
     if (orw_draft_put(r->draft, at.row, r->draft->place[at.column], value)) return ORW_OK;
     return refuse_cell(r, at.line, at.column, at.cell, "a number of float32, within 3.4e38");
 }
 
-static orw_status put_off(reading *r, doubt at) {
-    if (r->doubt_count == r->doubt_room) {
-        doubt *more = reallocarray(r->doubts, r->doubt_room = 2 * r->doubt_room + 64, sizeof *more);
+static orw_status defer(reading *r, located_cell at) {
+    if (r->deferred_count == r->deferred_capacity) {
+        located_cell *more =
+            reallocarray(r->deferred, r->deferred_capacity = 2 * r->deferred_capacity + 64, sizeof *more);
         if (!more) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its numbers", r->draft->path);
-        r->doubts = more;
+        r->deferred = more;
     }
-    r->doubts[r->doubt_count++] = at;
+    r->deferred[r->deferred_count++] = at;
     return ORW_OK;
 }
 
 static orw_status take_number(reading *r, int column, const char *cell) {
-    const doubt at = {cell, r->row.line, r->draft->table->set.count - 1, column};
+    const located_cell at = {cell, r->row.line, r->draft->table->set.count - 1, column};
     double value;
+    r->percentages = r->percentages || strchr(cell, '%');
     if (r->mark == ORW_EITHER && strpbrk(cell, ".,")) {
-        const bool point = orw_number_read(cell, ORW_POINT, NULL), comma = orw_number_read(cell, ORW_COMMA, NULL);
-        if (point && comma) return put_off(r, at);
+        const bool point = orw_cell_read(cell, ORW_POINT, NULL), comma = orw_cell_read(cell, ORW_COMMA, NULL);
+        if (point && comma) return defer(r, at);
         if (point || comma) r->mark = point ? ORW_POINT : ORW_COMMA, r->decided = at.line;
     }
-    return orw_number_read(cell, r->mark, &value) ? put(r, at, value) : refuse_text(r, column, cell);
+    return orw_cell_read(cell, r->mark, &value) ? put(r, at, value) : refuse_text(r, column, cell);
 }
 
 /* Between commas or blanks, 1.234 is what programs write. */
-static orw_status settle_doubts(reading *r) {
+static orw_status read_deferred(reading *r) {
     const bool plain = strchr(", ", r->layout.separator);
-    for (size_t i = 0; i < r->doubt_count; i++) {
-        const doubt at = r->doubts[i];
+    for (size_t i = 0; i < r->deferred_count; i++) {
+        const located_cell at = r->deferred[i];
         double value = 0;
         if (r->mark == ORW_EITHER && (!plain || strchr(at.cell, ',')))
             return refuse_cell(r, at.line, at.column, at.cell,
                                "data.decimal = point or comma: no cell shows whether this is a fraction or thousands");
-        orw_number_read(at.cell, r->mark, &value);
+        orw_cell_read(at.cell, r->mark, &value);
         ORW_CALL(put(r, at, value));
     }
     return ORW_OK;
@@ -180,13 +185,18 @@ static orw_status check_header_width(const reading *r) {
     return ORW_OK;
 }
 
+static bool holds_text(const orw_table_draft *draft, int column) {
+    return draft->typed && draft->place[column] >= 0 && draft->typed[draft->place[column]].codes;
+}
+
 static orw_status check_width(reading *r) {
     const orw_table_draft *draft = r->draft;
     const int cells = orw_layout_cells(&r->row, draft->width);
     if (cells > r->widest) r->widest = cells;
     bool ragged = cells > draft->width;
     for (int c = cells; c < draft->width; c++)
-        ragged = ragged || r->layout.numbers[c] || draft->place[c] != ORW_LEFT_OUT;
+        ragged = ragged || r->layout.numbers[c] ||
+                 (draft->place[c] != ORW_LEFT_OUT && !(holds_text(draft, c) && orw_header_is_note(draft->names[c])));
     if (!ragged) return ORW_OK;
     const bool below_header = r->layout.header && draft->table->set.count == 0 && cells == r->layout.widest;
     if (below_header && cells < draft->width) return refuse_long_header(r, cells);
@@ -226,6 +236,7 @@ static orw_status take_row(reading *r) {
         if (draft->place[c] < 0) orw_summary_note(draft, cell, r->row.line, draft->place[c] == ORW_CLASS);
         ORW_CALL(draft->place[c] == ORW_CLASS      ? take_class(r, c, cell)
                  : draft->place[c] == ORW_LEFT_OUT ? check_left_out(r, c, cell, index)
+                 : holds_text(draft, c)            ? orw_draft_put_text(draft, draft->place[c], cell, r->row.line)
                                                    : take_number(r, c, cell));
     }
     return ORW_OK;
@@ -255,10 +266,13 @@ orw_status orw_draft_read_text(orw_table_draft *draft) {
     r->classes.path = draft->path;
     r->mark = (orw_decimal)orw_choice_of("point|comma|auto", mark, strlen(mark));
     ORW_CALL(orw_text_read(draft->path, ORW_MOST_BYTES, &r->text));
+    ORW_CALL(orw_text_from_windows1252(draft->path, &r->text));
     orw_preamble_simplify(r->text);
-    ORW_CALL(orw_layout_find(draft->path, r->text, draft->config, &r->layout));
+    ORW_CALL(orw_layout_find(draft->path, r->text, draft->config, draft->known || orw_types_are_asked(draft->config),
+                             &r->layout));
     orw_rows_begin_with(&r->row, r->text, r->layout.separator);
     ORW_CALL(take_header(r));
+    ORW_CALL(orw_draft_declare_types(draft, r->layout.quantities));
     while (orw_layout_next(&r->row, draft->width)) {
         if (r->row.line < r->layout.first || is_remark(r))
             pass_over(r);
@@ -266,7 +280,9 @@ orw_status orw_draft_read_text(orw_table_draft *draft) {
             ORW_CALL(take_row(r));
     }
     ORW_CALL(check_header_width(r));
-    ORW_CALL(settle_doubts(r));
+    ORW_CALL(read_deferred(r));
+    draft->mark = r->mark;
+    if (r->percentages) orw_log("data: %s: percentages are read as fractions, 5%% as 0.05", draft->path);
     if (r->classes.found) ORW_CALL(orw_texts_as_labels(&r->classes, &draft->table->set));
     if (!r->layout.header && strcmp(orw_config_text(draft->config, "data.header"), "auto") == 0)
         orw_warn("%s: found no header, so the first row is data; data.header = none says so, = LINE names a header",

@@ -9,7 +9,7 @@
 static void print_text(const char *text, char separator, FILE *out) {
     const bool quoted = strchr(text, separator) || strchr(text, '"') || *text == '#';
     if (quoted) fputc('"', out);
-    if (strchr(ORW_FORMULA_SIGNS, *text) && !orw_number_read(text, ORW_POINT, NULL)) fputc('\'', out);
+    if (*text && strchr(ORW_FORMULA_SIGNS, *text) && !orw_number_read(text, ORW_POINT, NULL)) fputc('\'', out);
     for (; *text; text++) {
         if (*text == '"') fputc('"', out);
         fputc(*text, out);
@@ -74,13 +74,18 @@ static void print_class(const orw_columns *columns, float number, char separator
 
 void orw_sheet_print(const orw_sheet *sheet, char separator, char decimal, FILE *out) {
     const orw_columns *columns = sheet->columns;
+    const orw_column_type *types = orw_columns_types(columns);
     print_header(sheet, separator, out);
     for (int i = 0; i < sheet->count; i++) {
         const float *row = sheet->rows + (size_t)i * (size_t)columns->count;
         for (int c = 0; c < columns->count; c++) {
             const bool constant = columns->scale[c] == 0 && row[c] == (float)columns->mean[c];
             if (c) fputc(separator, out);
-            print_number(constant ? columns->mean[c] : (double)row[c], decimal, out);
+            const char *label = types ? orw_column_label(&types[c], row[c]) : NULL;
+            if (label)
+                print_text(label, separator, out);
+            else
+                print_number(constant ? columns->mean[c] : (double)row[c], decimal, out);
         }
         if (sheet->classes) print_class(columns, sheet->classes[i], separator, out);
         for (int e = 0; e < sheet->extras; e++) {

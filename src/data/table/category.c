@@ -1,0 +1,121 @@
+/* category.c - columns of text. While the file is read, texts are numbered in the order in which they appear. */
+#include <math.h>
+#include <stdlib.h>
+#include <strings.h>
+
+#include "../folder.h"
+#include "orw/local.h"
+#include "typed.h"
+
+static bool is_boolean(const char *text) {
+    return orw_word_among(text, "true|false");
+}
+
+/* True and TRUE are the same value, unlike Co and CO. */
+static bool is_same_label(const char *a, const char *b) {
+    return (is_boolean(a) ? strcasecmp : strcmp)(a, b) == 0;
+}
+
+static bool is_mostly_distinct(const orw_typed_column *column, int rows) {
+    enum { FEWEST_ROWS = 10 };
+    return column->free_text || (rows >= FEWEST_ROWS && 2 * (int)json_object_size(column->codes) > rows);
+}
+
+orw_status orw_draft_put_text(orw_table_draft *draft, int place, const char *cell, int line) {
+    orw_typed_column *column = &draft->typed[place];
+    const orw_dataset *set = &draft->table->set;
+    float *value = &draft->table->rows[(size_t)(set->count - 1) * (size_t)set->channels + (size_t)place];
+    orw_draft_put(draft, set->count - 1, place, 0); /* the search for totals takes the column for a constant */
+    orw_summary_note(draft, cell, line, !is_mostly_distinct(column, set->count));
+    if (column->free_text) return ORW_OK;
+    ORW_LOCAL(orw_free) char *text = orw_text_composed(orw_without_guard(cell));
+    if (!text) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a category", draft->path);
+    const json_t *code = json_object_get(column->codes, text);
+    const json_int_t next = (json_int_t)json_object_size(column->codes);
+    *value = (float)(code ? json_integer_value(code) : next);
+    if (code) return ORW_OK;
+    column->free_text = next == ORW_MOST_LEVELS || strlen(text) > ORW_COLUMN_NAME || orw_text_flaw(text);
+    if (column->free_text || json_object_set_new(column->codes, text, json_integer(next)) == 0) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a category", draft->path);
+}
+
+/* A column's different texts, by their numbers. */
+typedef struct vocabulary {
+    int count, numbers, booleans;
+    const char *texts[ORW_MOST_LEVELS], *first_word; /* the first text that is no number */
+    float values[ORW_MOST_LEVELS];
+} vocabulary;
+
+static void list_texts(json_t *codes, orw_decimal mark, vocabulary *found) {
+    for (void *at = json_object_iter(codes); at; at = json_object_iter_next(codes, at), found->count++) {
+        const char *text = found->texts[found->count] = json_object_iter_key(at);
+        double value = 0;
+        const bool number = orw_cell_read(text, mark, &value) && fabs(value) <= 1 << 24; /* longer codes stay text */
+        found->values[found->count] = number ? (float)value : 0;
+        found->numbers += number;
+        found->booleans += is_boolean(text);
+        if (!number && !found->first_word) found->first_word = text;
+    }
+}
+
+static int compare_texts(const void *a, const void *b) {
+    const char *left = *(const char *const *)a, *right = *(const char *const *)b;
+    const int order = strcasecmp(left, right);
+    return order ? order : strcmp(left, right);
+}
+
+/* In alphabetical order, so that false and no are 0. NULL: no memory. */
+static json_t *make_labels(const vocabulary *found) {
+    const char *sorted[ORW_MOST_LEVELS];
+    json_auto_t *labels = json_array();
+    memcpy(sorted, found->texts, sizeof sorted);
+    qsort(sorted, (size_t)found->count, sizeof *sorted, compare_texts);
+    const bool only_true = found->booleans == found->count && strcasecmp(sorted[0], "true") == 0;
+    if (only_true && json_array_append_new(labels, json_string("false")) != 0) return NULL;
+    for (int k = 0; k < found->count; k++)
+        if ((k == 0 || !is_same_label(sorted[k], sorted[k - 1])) &&
+            json_array_append_new(labels, json_string(sorted[k])) != 0)
+            return NULL;
+    return json_incref(labels);
+}
+
+static orw_status find_label(const orw_column_type *type, const char *text, float *value) {
+    for (size_t k = 0; k < json_array_size(type->labels); k++) {
+        *value = (float)k;
+        if (is_same_label(text, orw_column_label(type, *value))) return ORW_OK;
+    }
+    return orw_error(ORW_ERR_INPUT, "found '%s', expected one of the categories that the model is trained on", text);
+}
+
+static orw_status infer_kind(orw_typed_column *column, const vocabulary *found, int rows, const float *x) {
+    int empty = 0;
+    for (int i = 0; i < rows && !column->free_text; i++) empty += !*found->texts[(int)x[i]];
+    const bool notes = orw_header_is_note(column->name) || empty == rows ||
+                       (2 * empty > rows && 2 * (found->count - 1) > rows - empty);
+    column->type.kind = notes || is_mostly_distinct(column, rows) ? ORW_COLUMN_ID : ORW_COLUMN_CATEGORY;
+    if (found->numbers < 2 || 2 * found->numbers <= found->count || !found->first_word) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "found '%s' among numbers, expected a number in every row; data.drop leaves the column out, "
+                     "data.types can make it a category",
+                     found->first_word);
+}
+
+orw_status orw_category_finish(const orw_table_draft *draft, orw_typed_column *column, float *x) {
+    const int rows = draft->table->set.count;
+    orw_column_type *type = &column->type;
+    vocabulary found = {0};
+    list_texts(column->codes, draft->mark, &found);
+    if (!column->declared) ORW_CALL(infer_kind(column, &found, rows, x));
+    if (type->kind == ORW_COLUMN_ID) return ORW_OK;
+    if (column->free_text || found.count == 0)
+        return orw_error(ORW_ERR_INPUT, "expected at most %d categories, each one line of at most %d bytes",
+                         ORW_MOST_LEVELS, ORW_COLUMN_NAME);
+    if (!column->inherited && found.numbers < found.count) {
+        if (found.booleans == found.count) type->kind = ORW_COLUMN_BOOLEAN;
+        type->labels = column->labels = make_labels(&found);
+        if (!type->labels) return orw_error(ORW_ERR_SYSTEM, "no memory for %d categories", found.count);
+    }
+    for (int k = 0; k < found.count && type->labels; k++) ORW_CALL(find_label(type, found.texts[k], &found.values[k]));
+    for (int i = 0; i < rows; i++) x[i] = found.values[(int)x[i]];
+    return ORW_OK;
+}

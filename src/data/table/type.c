@@ -1,0 +1,105 @@
+/* type.c - the encoding of a typed column. Decoding maps every finite vector to a valid value.
+ *
+ * Levels are encoded by rank, and categories one-hot. A flow never hits a point exactly, so exact zeros are set apart
+ * from the other values by a gap, and the nearer half of the gap decodes to zero. */
+#include "type.h"
+
+#include <float.h>
+#include <math.h>
+
+static int nearest_rank(const orw_column_type *type, double value) {
+    int rank = 0;
+    while (rank + 1 < type->count && 2 * value > (double)type->values[rank] + (double)type->values[rank + 1]) rank++;
+    return rank;
+}
+
+float orw_column_nearest(const orw_column_type *type, double value) {
+    if (type->count) return type->values[nearest_rank(type, value)];
+    return (float)fmin(fmax(type->whole ? round(value) : value, type->min), type->max) + 0.0f; /* not -0 */
+}
+
+bool orw_column_allows(const orw_column_type *type, float value) {
+    return orw_column_nearest(type, value) == value;
+}
+
+int orw_column_width(const orw_column_type *type) {
+    return type->kind == ORW_COLUMN_CATEGORY && type->count > 2 ? type->count : 1;
+}
+
+static double to_scale(const orw_column_type *type, double value) {
+    return type->log ? log(value > 0 ? value : type->smallest) : value;
+}
+
+static double from_scale(const orw_column_type *type, double t) {
+    return type->log ? exp(t) : t;
+}
+
+static double encode_scalar(const orw_column_type *type, double value) {
+    if (type->count) return nearest_rank(type, value);
+    if (!type->zeros) return to_scale(type, value);
+    if (value == 0) return 0;
+    return copysign(fmax(to_scale(type, fabs(value)) - to_scale(type, type->smallest), 0) + type->gap, value);
+}
+
+static float decode_scalar(const orw_column_type *type, double t) {
+    if (type->count) return type->values[(int)fmin(fmax(round(t), 0), type->count - 1)];
+    if (!type->zeros) return orw_column_nearest(type, from_scale(type, t));
+    if (fabs(t) < type->gap / 2) return 0;
+    const double magnitude = from_scale(type, fmax(fabs(t) - type->gap, 0) + to_scale(type, type->smallest));
+    return orw_column_nearest(type, copysign(magnitude, t));
+}
+
+void orw_column_encode(const orw_column_type *type, float value, double *t) {
+    const int width = orw_column_width(type);
+    const double scalar = encode_scalar(type, value);
+    for (int k = 0; k < width; k++) t[k] = width == 1 ? scalar : k == scalar;
+}
+
+float orw_column_decode(const orw_column_type *type, const double *t) {
+    const int width = orw_column_width(type);
+    int largest = 0;
+    for (int k = 0; k < width; k++) {
+        if (!isfinite(t[k])) return NAN;
+        if (t[k] > t[largest]) largest = k;
+    }
+    return decode_scalar(type, width == 1 ? *t : largest);
+}
+
+/* Of the encoded values, by Welford's update. */
+static void find_moments(const orw_column_type *type, int count, const float *x, bool with_zeros, double *mean,
+                         double *deviation) {
+    double squares = 0;
+    int n = 0;
+    *mean = 0;
+    for (int i = 0; i < count; i++) {
+        if (x[i] == 0 && !with_zeros) continue;
+        const double t = encode_scalar(type, x[i]), step = t - *mean;
+        *mean += step / ++n;
+        squares += step * (t - *mean);
+    }
+    *deviation = n ? sqrt(squares / n) : 0;
+}
+
+void orw_column_fit(orw_column_type *type, int count, const float *x, double *mean, double *scale) {
+    bool has_zero = false;
+    type->smallest = FLT_MAX;
+    for (int i = 0; i < count; i++) {
+        has_zero = has_zero || x[i] == 0;
+        type->log = type->log && x[i] >= 0;
+        if (x[i] != 0) type->smallest = fmin(type->smallest, fabsf(x[i]));
+    }
+    type->zeros = has_zero && (type->zeros || type->log);
+    type->gap = 0;
+    if (type->zeros) {
+        find_moments(type, count, x, false, mean, scale);
+        /* Wide beside the whole column, since a flow blurs a point by a share of that. */
+        type->gap = *scale > 0 ? 1.5 * hypot(*mean, *scale) : type->log ? 1 : type->smallest;
+    }
+    find_moments(type, count, x, true, mean, scale);
+    if (*scale == 0) {
+        *mean = x[0];
+    } else if (orw_column_width(type) > 1) {
+        *mean = 1.0 / type->count;
+        *scale = 1 / sqrt(4 * log(type->count)); /* the hot number exceeds the largest of so many normal deviates */
+    }
+}

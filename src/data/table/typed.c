@@ -1,0 +1,151 @@
+/* typed.c - turns a table that has been read into one with typed columns, all of whose rows are valid. */
+#include "typed.h"
+
+#include <float.h>
+#include <math.h>
+#include <stdlib.h>
+
+#include "orw/local.h"
+
+static float *cell_at(const orw_tabular *table, int row, int column) {
+    return table->rows + (size_t)row * (size_t)table->set.channels + (size_t)column;
+}
+
+static void get_column(const orw_tabular *table, int c, float *x) {
+    for (int i = 0; i < table->set.count; i++) x[i] = *cell_at(table, i, c);
+}
+
+static void set_column(orw_tabular *table, int c, const float *x) {
+    for (int i = 0; i < table->set.count; i++) *cell_at(table, i, c) = x[i];
+}
+
+static int compare_floats(const void *a, const void *b) {
+    return (*(const float *)a > *(const float *)b) - (*(const float *)a < *(const float *)b);
+}
+
+/* x has room for two columns. */
+static orw_status find_type(orw_table_draft *draft, int c, float *x) {
+    orw_typed_column *column = &draft->typed[c];
+    orw_column_type *type = &column->type;
+    const int rows = draft->table->set.count;
+    get_column(draft->table, c, x);
+    if (column->codes) ORW_CALL(orw_category_finish(draft, column, x));
+    for (int i = 0; i < rows && type->kind == ORW_COLUMN_INTEGER; i++) x[i] = roundf(x[i]) + 0.0f;
+    set_column(draft->table, c, x);
+    if (column->inherited || type->kind == ORW_COLUMN_ID) return ORW_OK;
+    float *sorted = memcpy(x + rows, x, (size_t)rows * sizeof *x);
+    qsort(sorted, (size_t)rows, sizeof *sorted, compare_floats);
+    if (!column->declared && !column->codes) {
+        if (orw_column_is_identifier(column->name, c == 0, rows, x, sorted)) {
+            type->kind = ORW_COLUMN_ID;
+            return ORW_OK;
+        }
+        orw_column_infer(rows, sorted, type);
+    }
+    const int most = type->kind == ORW_COLUMN_BOOLEAN ? 2 : ORW_MOST_LEVELS;
+    if (!orw_column_set_domain(rows, sorted, type) || type->count > most)
+        return orw_error(ORW_ERR_INPUT, "found more than %d values, expected fewer for its type in data.types", most);
+    if (!type->log || type->min >= 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "found %g, expected no negative number on a log scale (data.types)",
+                     (double)type->min);
+}
+
+/* ---------------------------------------------------------------- constraints ----------------------------------- */
+
+/* The rows that meet a constraint show which values of the other columns go with it, if there are enough of them. */
+static void select_rows(orw_tabular *table, int c, const orw_column_type *type) {
+    enum { ENOUGH = 50 };
+    int allowed = 0, kept = 0;
+    for (int i = 0; i < table->set.count; i++) allowed += orw_column_allows(type, *cell_at(table, i, c));
+    if (allowed < ENOUGH) return;
+    for (int i = 0; i < table->set.count; i++) {
+        if (!orw_column_allows(type, *cell_at(table, i, c))) continue;
+        if (table->set.labels) table->set.labels[kept] = table->set.labels[i];
+        memmove(cell_at(table, kept++, 0), cell_at(table, i, 0), (size_t)table->set.channels * sizeof *table->rows);
+    }
+    table->set.count = kept;
+}
+
+/* A valid value that is uniform over the rows, and independent from column to column. */
+static float random_value(const orw_column_type *type, int row, int column) {
+    orw_stream stream = orw_stream_open(0, ORW_PURPOSE_PRETRAIN, (uint32_t)column, (uint32_t)row);
+    if (type->count) return type->values[orw_stream_below(&stream, (uint32_t)type->count)];
+    const double u = orw_stream_uniform(&stream);
+    return orw_column_nearest(type, (1 - u) * (double)type->min + u * (double)type->max);
+}
+
+/* Moves x[rows] to valid values. If that leaves a single one, the flow could not explore, so they are drawn instead. */
+static void enforce(const orw_column_type *type, int c, int rows, float *x) {
+    const bool bounded = type->count || (type->min > -FLT_MAX && type->max < FLT_MAX);
+    bool constant = true;
+    for (int i = 0; i < rows; i++) {
+        if (!orw_column_allows(type, x[i]))
+            x[i] = type->kind == ORW_COLUMN_CATEGORY ? random_value(type, i, c) : orw_column_nearest(type, x[i]);
+        constant = constant && x[i] == x[0];
+    }
+    for (int i = 0; i < rows && constant && bounded; i++) x[i] = random_value(type, i, c);
+}
+
+/* ---------------------------------------------------------------- the new columns ------------------------------- */
+
+static void remove_identifiers(orw_table_draft *draft, int kept) {
+    orw_tabular *table = draft->table;
+    float *to = table->rows;
+    for (int i = 0; i < table->set.count; i++)
+        for (int c = 0; c < table->set.channels; c++)
+            if (draft->typed[c].type.kind != ORW_COLUMN_ID) *to++ = *cell_at(table, i, c);
+    table->set.channels = kept;
+}
+
+/* Adds column c to the description of the typed columns. False: no memory. */
+static bool add_column(orw_table_draft *draft, int c, float *x, json_t *json) {
+    orw_typed_column *column = &draft->typed[c];
+    const orw_columns *plain = draft->table->columns;
+    const int rows = draft->table->set.count;
+    double mean, scale;
+    if (column->type.kind == ORW_COLUMN_ID)
+        return json_object_set_new(json_object_get(json, "omitted"), column->name, json_true()) == 0;
+    get_column(draft->table, c, x);
+    if (column->type.constrained) enforce(&column->type, c, rows, x);
+    set_column(draft->table, c, x);
+    orw_column_fit(&column->type, rows, x, &mean, &scale);
+    if (scale == 0 && plain->scale[c] == 0 && (float)plain->mean[c] == x[0]) mean = plain->mean[c]; /* all its digits */
+    return json_array_append_new(json_object_get(json, "names"), json_string(column->name)) == 0 &&
+           json_array_append_new(json_object_get(json, "mean"), json_real(mean)) == 0 &&
+           json_array_append_new(json_object_get(json, "scale"), json_real(scale)) == 0 &&
+           json_array_append_new(json_object_get(json, "types"), orw_column_to_json(&column->type)) == 0;
+}
+
+static orw_status replace_columns(orw_table_draft *draft, float *x) {
+    orw_tabular *table = draft->table;
+    json_auto_t *json = json_pack("{s[] s[] s[] s[] s{} so}", "names", "mean", "scale", "types", "omitted", "settings",
+                                  orw_types_settings(draft->config));
+    bool good = json_object_update_missing(json, table->columns->json) == 0;
+    for (int c = 0; c < table->set.channels && good; c++) good = add_column(draft, c, x, json);
+    ORW_LOCAL(orw_free) char *text = good ? json_dumps(json, JSON_COMPACT) : NULL;
+    if (!text) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its columns", draft->path);
+    const int kept = (int)json_array_size(json_object_get(json, "names"));
+    if (kept == 0)
+        return orw_error(ORW_ERR_INPUT, "%s: found only identifiers, expected another column or data.types",
+                         draft->path);
+    remove_identifiers(draft, kept);
+    orw_columns_destroy(&table->columns);
+    return orw_blame(draft->path, orw_columns_parse(text, &table->columns));
+}
+
+orw_status orw_draft_apply_types(orw_table_draft *draft) {
+    orw_tabular *table = draft->table;
+    const int rows = table->set.count;
+    ORW_LOCAL(orw_free) float *x = calloc(2 * (size_t)rows, sizeof *x);
+    if (!x) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a column", draft->path);
+    for (int c = 0; c < table->set.channels; c++)
+        ORW_CALL(orw_blame(ORW_FORMAT("%s: column '%s'", draft->path, draft->typed[c].name), find_type(draft, c, x)));
+    ORW_CALL(orw_draft_constrain(draft));
+    orw_draft_warn(draft);
+    for (int c = 0; c < table->set.channels; c++)
+        if (draft->typed[c].type.constrained) select_rows(table, c, &draft->typed[c].type);
+    ORW_CALL(replace_columns(draft, x));
+    if (table->set.count < rows)
+        orw_log("data: %s: data.fix selects %d of %d rows", table->set.name, table->set.count, rows);
+    return orw_dataset_seal(&table->set);
+}
