@@ -15,7 +15,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
         for (i = split(order, modules, " "); i > 0; i--) place[modules[i]] = i
         # Headers that are not named after their module.
         split("orw program scene data tokenizer encoder prompts encoder place store frechet metric features metric gsl base config_lines base local base " \
-            "schedule parallel ranks loop " \
+            "schedule parallel ranks loop shareable encoder " \
             "context base downloads base relay base driver program " \
             "textfile base home base imported store named base version base diffusion model labels model latent model pipeline store " \
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \

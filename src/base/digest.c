@@ -25,7 +25,7 @@ orw_status orw_sha256_bytes(const void *bytes, size_t count, char text[ORW_SHA25
 }
 
 static orw_status digest_stream(FILE *file, const char *path, EVP_MD_CTX *context, char text[ORW_SHA256_TEXT]) {
-    static char buffer[1 << 16];
+    char buffer[1 << 16];
     unsigned char digest[EVP_MAX_MD_SIZE];
     bool good = EVP_DigestInit_ex(context, EVP_sha256(), NULL);
     size_t count;

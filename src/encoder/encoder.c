@@ -1,6 +1,7 @@
 /* encoder.c - an encoder from outside: opened once, asked by many. */
 #include "orw/encoder.h"
 #include "orw/private/pool.h"
+#include "orw/private/shareable.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -43,7 +44,6 @@ static void unlist(const resident *gone) {
 static void release(resident *r) {
     if (!r || --r->users > 0) return;
     unlist(r);
-    if (r->own) orw_shareable_bytes -= r->size.kept;
     free(r->own);
     free(r->folder);
     free(r);
@@ -63,6 +63,12 @@ static orw_status keep_until_comm_end(resident *r) {
     r->users++;
     ORW_MPI(MPI_Comm_free_keyval(&key));
     return ORW_OK;
+}
+
+size_t orw_shareable_bytes(const orw_comm *comm) {
+    size_t bytes = comm ? orw_comm_shared_bytes(comm) : 0;
+    for (const resident *r = residents; r; r = r->next) bytes += r->own ? r->size.kept : 0;
+    return bytes;
 }
 
 static bool is_placed(const resident *r) {
@@ -102,7 +108,6 @@ static orw_status place(orw_comm *comm, const orw_safetensors *file, resident *r
     } else {
         r->own = aligned_alloc(64, r->size.kept);
         if (!r->own) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %zu bytes", r->folder, r->size.kept);
-        orw_shareable_bytes += r->size.kept;
         ORW_CALL(orw_tower_place(&r->tower, file, r->own, true));
     }
     r->next = residents;

@@ -9,7 +9,7 @@
 
 #include "muon.h"
 #include "orw/local.h"
-#include "orw/private/pool.h"
+#include "orw/private/shareable.h"
 
 /* Not the wall's: a login node has other work. */
 double orw_cpu_seconds(void) {
@@ -65,7 +65,7 @@ void orw_cost_hold(orw_estimator *estimator, double bytes) {
     FILE *about = fopen("/proc/self/statm", "r");
     if (about && fscanf(about, "%*f %lf", &pages) != 1) pages = 0;
     if (about) fclose(about);
-    const double own = fmax(0, pages * (double)sysconf(_SC_PAGESIZE) - (double)orw_shareable_bytes);
+    const double own = fmax(0, pages * (double)sysconf(_SC_PAGESIZE) - (double)orw_shareable_bytes(estimator->comm));
     estimator->cost->bytes = fmax(estimator->cost->bytes, own + mpi + bytes);
 }
 

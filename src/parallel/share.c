@@ -11,8 +11,6 @@
 
 enum { LINE = 64 };
 
-size_t orw_shareable_bytes;
-
 struct orw_share {
     struct orw_share *next;
     MPI_Win window; /* MPI_WIN_NULL: memory of this process alone */
@@ -61,7 +59,6 @@ static void unshare(orw_comm *comm) {
             MPI_Win_unlock_all(share->window);
             MPI_Win_free(&share->window);
         }
-        orw_shareable_bytes -= share->bytes;
         free(share->own);
         free(share);
     }
@@ -76,7 +73,6 @@ orw_status orw_comm_share(orw_comm *comm, size_t bytes, size_t more, const char 
     *share = (struct orw_share){.next = comm->shares, .window = MPI_WIN_NULL, .bytes = bytes};
     comm->shares = share;
     comm->unshare = unshare;
-    orw_shareable_bytes += bytes;
     if (comm->size > 1) {
         ORW_MPI(MPI_Comm_size(comm->node, &size));
         if (comm->nodes != MPI_COMM_NULL && size > 1) room = node_has_room(bytes);
@@ -87,6 +83,12 @@ orw_status orw_comm_share(orw_comm *comm, size_t bytes, size_t more, const char 
     orw_status status =
         room ? take_window(bytes, comm->node, share, memory, fill) : take_alone(bytes, share, memory, fill);
     return orw_comm_agree(comm, status);
+}
+
+size_t orw_comm_shared_bytes(const orw_comm *comm) {
+    size_t bytes = 0;
+    for (const struct orw_share *share = comm->shares; share; share = share->next) bytes += share->bytes;
+    return bytes;
 }
 
 orw_status orw_comm_filled(const orw_comm *comm, orw_status mine) {

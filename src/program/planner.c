@@ -130,7 +130,7 @@ static orw_status inspect(orw_program *program, orw_program_body body, orw_job_t
 
 static orw_status estimate(orw_program *program, orw_program_body body, orw_job_table *table) {
     orw_context *context = orw_context_of(program->config);
-    orw_estimator estimator = {.cost = &table->jobs[0].cost, .started = orw_cpu_seconds()};
+    orw_estimator estimator = {.comm = program->comm, .cost = &table->jobs[0].cost, .started = orw_cpu_seconds()};
 #ifdef __GLIBC__
     malloc_trim(0); /* what an earlier pass has freed would count as resident memory */
 #endif

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "frame.h"
-#include "orw/private/pool.h"
+#include "orw/private/shareable.h"
 
 /* ---------------------------------------------------------------- checks ---------------------------------------- */
 
@@ -134,7 +134,7 @@ static orw_status estimate_run(const sweeping *now, const orw_variant *variant, 
     orw_estimator *estimator = orw_context_of(variant->config)->estimator;
     orw_cost *models = estimator->cost;
     if (estimator->loading == 0) estimator->loading = orw_cpu_seconds() - estimator->started - estimator->timed;
-    estimator->shared_bytes = (double)orw_shareable_bytes;
+    estimator->shared_bytes = (double)orw_shareable_bytes(estimator->comm);
     estimator->cost = &job->cost;
     const orw_status status = now->body(now->context, variant);
     estimator->cost = models;

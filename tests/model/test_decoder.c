@@ -36,7 +36,7 @@ int main(void) {
     orw_stream_normals(&stream, latent, SIDE * SIDE * 4);
     memset(image, 0, sizeof image); /* its memory is not the decoder's */
     for (int i = 0; i < 2; i++) {
-        orw_decoder_band = i == 0 ? 1 << 18 : 1 << 30;
+        ((orw_decoder_plan *)network->plan)->band = i == 0 ? 1 << 18 : 1 << 30;
         resident_peak();
         const double before = resident_peak();
         ok(orw_decoder_image(network, values, SIDE, SIDE, latent, image[i]) == ORW_OK, "512 x 512 pixels: %s",

@@ -210,7 +210,7 @@ int main(int argc, char **argv) {
         fprintf(stderr, "%s\n", orw_error_text());
         return 2;
     }
-    if (strcmp(argv[1], "bands") == 0) orw_decoder_band = 1;
+    if (strcmp(argv[1], "bands") == 0) ((orw_decoder_plan *)network->plan)->band = 1;
     if (strcmp(argv[1], "velocity") == 0)
         printf("%.3g\n", velocity(network, values, file));
     else if (strcmp(argv[1], "trajectory") == 0)

@@ -15,6 +15,7 @@ typedef struct orw_cost {
 
 /* In ORW_MODE_ESTIMATE, training and evaluation add their cost to the estimator of their configuration's context. */
 typedef struct orw_estimator {
+    const orw_comm *comm;
     orw_cost *cost;          /* of the current job */
     orw_dictionary *timings; /* by the step's name; made on first use, destroyed by the estimator's owner */
     double started, timed;   /* CPU seconds: at the beginning; spent in orw_cost_measure */

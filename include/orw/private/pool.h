@@ -17,7 +17,6 @@ orw_status orw_pool_broadcast(const orw_pool *pool);
 /* orw_pool_gather of rows that were written in pieces of `size`, by the static schedule (schedule.h). Collective. */
 orw_status orw_pool_gather_pieces(const orw_pool *pool, int size);
 
-/* Of this process's memory, the weights that the ranks of a node would have in common. */
-extern size_t orw_shareable_bytes;
+size_t orw_comm_shared_bytes(const orw_comm *comm); /* that orw_comm_share has given out */
 
 #endif

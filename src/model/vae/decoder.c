@@ -11,8 +11,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-int orw_decoder_band = 1 << 23;
-
 typedef struct plane {
     int height, width, channels;
     float *x;
@@ -57,8 +55,8 @@ static float *row_of(const plane *p, int row) {
     return p->x + (size_t)row * (size_t)p->width * (size_t)p->channels;
 }
 
-static int band_rows(int width, int channels) {
-    const int rows = orw_decoder_band / (width * channels);
+static int band_rows(const decoding *d, int width, int channels) {
+    const int rows = d->plan->band / (width * channels);
     return rows < 4 ? 4 : rows;
 }
 
@@ -118,7 +116,7 @@ static void fold(decoding *d, int norm, int channels, double count) {
 }
 
 static orw_status measure(decoding *d, const source *s, int norm, int channels) {
-    const int height = height_of(s), width = width_of(s), step = band_rows(width, channels);
+    const int height = height_of(s), width = width_of(s), step = band_rows(d, width, channels);
     memset(d->sums, 0, 2 * (size_t)channels * sizeof *d->sums);
     for (int first = 0; first < height; first += step) {
         orw_tape_begin(d->tape, false);
@@ -182,7 +180,7 @@ static orw_status add_to(decoding *d, const orw_tensor *rows, const plane *into,
 /* The first half of a residual block: h = conv1(silu(norm1(x))), and beside it what goes around the block. */
 static orw_status first_half(decoding *d, const source *s, const orw_decoder_resnet *r, const plane *h,
                              const plane *around) {
-    const int step = band_rows(h->width, r->in > r->out ? r->in : r->out);
+    const int step = band_rows(d, h->width, r->in > r->out ? r->in : r->out);
     for (int first = 0; first < h->height; first += step) {
         const band b = next_band(first, h->height, step);
         orw_tape_begin(d->tape, false);
@@ -197,7 +195,7 @@ static orw_status first_half(decoding *d, const source *s, const orw_decoder_res
 
 static orw_status second_half(decoding *d, const plane *h, const orw_decoder_resnet *r, const plane *out) {
     const source s = {*h, -1};
-    const int step = band_rows(h->width, r->out);
+    const int step = band_rows(d, h->width, r->out);
     ORW_CALL(measure(d, &s, r->norm2, r->out));
     for (int first = 0; first < h->height; first += step) {
         const band b = next_band(first, h->height, step);
@@ -260,7 +258,7 @@ static orw_status begin(decoding *d, int height, int width, const float *latent,
 
 static orw_status end(decoding *d, const source *s, float *image) {
     const plane out = {s->of.height, s->of.width, d->pass.network->outputs, image};
-    const int step = band_rows(s->of.width, s->of.channels);
+    const int step = band_rows(d, s->of.width, s->of.channels);
     ORW_CALL(measure(d, s, d->plan->norm_out, s->of.channels));
     for (int first = 0; first < s->of.height; first += step) {
         const band b = next_band(first, s->of.height, step);

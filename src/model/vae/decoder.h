@@ -22,9 +22,9 @@ typedef struct orw_decoder_plan {
     orw_decoder_resnet middle[2], up[ORW_DECODER_STAGES][ORW_DECODER_LAYERS];
     int upsample[ORW_DECODER_STAGES]; /* -1: the last */
     int group_norm, query, key, value, out;
+    int band; /* numbers in a band of rows; tests make it small */
 } orw_decoder_plan;
 
-extern int orw_decoder_band; /* numbers in a band of rows; tests make it small */
 extern const char *const orw_decoder_keys[];
 orw_status orw_decoder_build(orw_network *network, const orw_dictionary *given);
 

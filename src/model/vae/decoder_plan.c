@@ -99,6 +99,7 @@ orw_status orw_decoder_build(orw_network *network, const orw_dictionary *given) 
     orw_decoder_plan *d = network->plan = calloc(1, sizeof *d);
     if (!d) return orw_error(ORW_ERR_SYSTEM, "no memory for a decoder");
     ORW_CALL(read(network, d, given));
+    d->band = 1 << 23;
     const int wide = d->channels[0], last = d->channels[d->stages - 1];
     d->conv_in = orw_network_add_conv3x3(network, "decoder.conv_in", network->channels, wide, ORW_INIT_UNIFORM);
     add_stages(network, d);
