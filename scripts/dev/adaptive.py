@@ -16,68 +16,66 @@ import h5py
 import numpy as np
 from numpy.typing import NDArray
 
-Array = NDArray[np.float64]
 
-
-def smooth(images: Array) -> Array:
+def smooth(images: NDArray[np.float64]) -> NDArray[np.float64]:
     """Symmetry of left and right."""
     return np.asarray(-np.abs(images - images[:, :, ::-1]).mean(axis=(1, 2, 3)), np.float64)
 
 
-def ink(images: Array) -> Array:
+def ink(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return np.asarray((images.mean(axis=(1, 2, 3)) + 1) / 2, np.float64)
 
 
-def top_heavy(images: Array) -> Array:
+def top_heavy(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return ink(images[:, :14]) - ink(images[:, 14:])
 
 
-def tiny(images: Array) -> Array:
+def tiny(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return 1 + 0.001 * top_heavy(images)
 
 
-def size(images: Array) -> Array:
+def size(images: NDArray[np.float64]) -> NDArray[np.float64]:
     """Fewer bytes."""
     return np.array([-len(zlib.compress((image > 0).tobytes())) for image in images], np.float64)
 
 
-def ties(images: Array) -> Array:
+def ties(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return np.round(20 * ink(images))
 
 
-def passes(images: Array) -> Array:
+def passes(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return (top_heavy(images) > 0.015).astype(np.float64)
 
 
-def narrow(images: Array) -> Array:
+def narrow(images: NDArray[np.float64]) -> NDArray[np.float64]:
     """Pass or fail, with failures on both sides."""
     return (np.abs(ink(images) - 0.17) < 0.012).astype(np.float64)
 
 
-def penalty(images: Array) -> Array:
+def penalty(images: NDArray[np.float64]) -> NDArray[np.float64]:
     """The most symmetric digits are thin ones, and those are forbidden."""
     return np.where(ink(images) < 0.12, -1e12, smooth(images))
 
 
-def heavy_tail(images: Array) -> Array:
+def heavy_tail(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return np.exp(100 * ink(images) - 20)
 
 
-def noise(images: Array) -> Array:
+def noise(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return np.array([np.random.default_rng(zlib.crc32(image.tobytes())).normal() for image in images])
 
 
-def noisy(images: Array) -> Array:
+def noisy(images: NDArray[np.float64]) -> NDArray[np.float64]:
     """The noise is about as large as the signal."""
     return smooth(images) + 0.08 * noise(images)
 
 
-def crashes(images: Array) -> Array:
+def crashes(images: NDArray[np.float64]) -> NDArray[np.float64]:
     """Half of the samples get a penalty at random."""
     return np.where(noise(images) > 0, -1e12, smooth(images))
 
 
-def saturated(images: Array) -> Array:
+def saturated(images: NDArray[np.float64]) -> NDArray[np.float64]:
     return np.minimum(ink(images), 0.14)
 
 
@@ -90,13 +88,13 @@ def orw(*words: str | Path) -> None:
         raise SystemExit(done.stderr)
 
 
-def samples(run: Path, name: str) -> tuple[Array, Array]:
+def samples(run: Path, name: str) -> tuple[NDArray[np.float64], NDArray[np.float64]]:
     with h5py.File(run / "samples/final.h5") as file:
         images = file["images"][()] / 127.5 - 1
         return images, smooth(images) if name in ("noisy", "crashes") else file["reward"][()]
 
 
-def neighbour_distance(images: Array) -> float:
+def neighbour_distance(images: NDArray[np.float64]) -> float:
     rows = images.reshape(len(images), -1)
     return float(np.mean([np.partition(np.linalg.norm(rows - row, axis=1), 1)[1] for row in rows]))
 
