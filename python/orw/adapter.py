@@ -280,7 +280,7 @@ def warn_of_imports(path: str, listed: Sequence[str], start: str) -> None:
             print(f"warning: a change to {os.path.relpath(file, start)}, which it imports, would go unnoticed; expected it in reward.files")
 
 
-def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: str, flags: Sequence[str], columns: dict[str, Any]) -> None:
+def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: str, flags: Sequence[str], description: str = "{}") -> None:
     """Answers once, with no score, when the function is loaded; then every request."""
     try:
         import numpy  # noqa: F401
@@ -288,6 +288,7 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
         raise Refusal(f"{sys.executable} has no NumPy; expected it installed (pip install numpy), or another python.interpreter") from None
     function = load(path, name)
     captioned = takes_captions(function, name, "captions" in flags)
+    columns = json.loads(description)
     framed = takes_frame(function, columns)
     if framed:
         try:
@@ -298,7 +299,7 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
     def call(samples: NDArray[float32], captions: list[str]) -> object:
         batch: Any = as_frame(samples, columns) if framed else samples
         if framed and "class" in columns and "captions" in flags:
-            batch[columns["class"]] = captions if "classes" in columns else [int(number) for number in captions]
+            batch[columns["class"]] = [caption if "classes" in columns else int(caption) for caption in captions]
         found = function(batch, captions=captions) if captioned else function(batch)
         return list(found) if isinstance(found, Iterator) else found
 
@@ -342,7 +343,7 @@ def message(kind: bytes, text: str) -> bytes:
 
 def main(path: str, name: str, flags: str, *listed: str) -> None:
     """`flags`, with commas between: captions, trial, quiet, columns (a line of JSON comes first). `listed`: reward.files."""
-    columns = json.loads(sys.stdin.buffer.readline()) if "columns" in flags else {}
+    columns = sys.stdin.buffer.readline().decode() if "columns" in flags else "{}"
     # Neither the function nor a program that it starts may read a request or write into an answer.
     source, sink = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
     with open(os.devnull) as nothing:

@@ -37,10 +37,10 @@ static void draw(const orw_dataset *set, int i, float *z, float *row) {
     orw_columns_restore(orw_tabular_of(set)->columns, 1, z, row);
 }
 
-static void test_inferred(void) {
+static void test_encoding(const char *types) {
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *set = NULL;
     float z[ROOM], row[ROOM], again[ROOM], slice[3];
-    if (!ok(open_parts("auto", "", &set) == ORW_OK && set->channels == COLUMNS, "identifiers are left out")) return;
+    if (!ok(open_parts(types, "", &set) == ORW_OK && set->channels == COLUMNS, "identifiers are left out")) return;
     const orw_tabular *table = orw_tabular_of(set);
     ok(table->rows[METAL] == 1 && table->rows[COLUMNS + METAL] == 2 && table->rows[COATED] == 1,
        "texts are numbered alphabetically");
@@ -64,7 +64,9 @@ static void test_inferred(void) {
     ok(invalid == 0, "any vector decodes to a valid row");
     ok(zeros > DRAWS / 20, "zeros are exact between negative and positive numbers too");
     ok(different == 0, "metrics see the decoded row");
-    orw_columns_restore(table->columns, 1, (const float[ROOM]){[METAL + 1] = NAN}, row);
+    memset(z, 0, sizeof z);
+    z[table->columns->varying - (COLUMNS - METAL)] = NAN;
+    orw_columns_restore(table->columns, 1, z, row);
     ok(row[DOSE] > 5e-4f && row[DOSE] < 2e-3f && fabsf(row[LENGTH] - 90) < 1, "only the dose has a log scale");
     ok(isnan(row[METAL]), "a diverged sample does not pass for a valid one");
 }
@@ -150,7 +152,8 @@ static void test_files(void) {
 
 int main(void) {
     orw_log_enable(false);
-    test_inferred();
+    test_encoding("auto");
+    test_encoding("teeth=category"); /* too many values for a one-hot code */
     test_constraints();
     test_refusals();
     test_files();

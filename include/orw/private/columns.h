@@ -1,5 +1,5 @@
 /* columns.h - typed columns of a table (docs/tables.md). With types, orw_columns_restore gives only valid rows, and a
- * category takes one of the `varying` numbers for each of its values. */
+ * category may take several of the `varying` numbers. */
 #ifndef ORW_PRIVATE_COLUMNS_H
 #define ORW_PRIVATE_COLUMNS_H
 

@@ -149,7 +149,7 @@ void orw_columns_log_types(const orw_columns *columns) {
 
 /* These two handle one cell, whose numbers begin at z. `types` may be NULL. */
 static void encode(const orw_columns *columns, const orw_column_type *types, int c, float value, float *z) {
-    double t[ORW_MOST_LEVELS];
+    double t[ORW_WIDEST_CODE];
     const int width = width_of(columns, types, c);
     t[0] = value;
     if (types) orw_column_encode(&types[c], value, t);
@@ -157,7 +157,7 @@ static void encode(const orw_columns *columns, const orw_column_type *types, int
 }
 
 static float decode(const orw_columns *columns, const orw_column_type *types, int c, const float *z) {
-    double t[ORW_MOST_LEVELS];
+    double t[ORW_WIDEST_CODE];
     const int width = width_of(columns, types, c);
     if (width < 1) return (float)columns->mean[c];
     for (int k = 0; k < width; k++) t[k] = columns->mean[c] + columns->scale[c] * (double)z[k];
@@ -178,10 +178,10 @@ void orw_columns_restore(const orw_columns *columns, int count, const float *z, 
 
 void orw_columns_quantise(const orw_columns *columns, const float *z, size_t first, size_t width, float *out) {
     const orw_column_type *types = orw_columns_types(columns);
+    float cell[ORW_WIDEST_CODE] = {0};
     size_t start = 0;
     memcpy(out, z + first, width * sizeof *out);
     for (int c = 0; types && start < first + width; c++) {
-        float cell[ORW_MOST_LEVELS];
         const size_t end = start + (size_t)width_of(columns, types, c);
         if (end > first) encode(columns, types, c, decode(columns, types, c, z + start), cell);
         for (size_t k = start > first ? start : first; k < end && k < first + width; k++)

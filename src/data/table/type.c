@@ -1,11 +1,14 @@
 /* type.c - the encoding of a typed column. Decoding maps every finite vector to a valid value.
  *
- * Levels are encoded by rank, and categories one-hot. A flow never hits a point exactly, so exact zeros are set apart
- * from the other values by a gap, and the nearer half of the gap decodes to zero. */
+ * Levels are encoded by rank. A few categories are one-hot; more take the bits of their rank, because a wide one-hot
+ * code uses up a small network and blurs the other columns. A flow never hits a point exactly, so exact zeros are set
+ * apart from the other values by a gap, and the nearer half of the gap decodes to zero. */
 #include "type.h"
 
 #include <float.h>
 #include <math.h>
+
+enum { MOST_ONE_HOT = 6 };
 
 static int nearest_rank(const orw_column_type *type, double value) {
     int rank = 0;
@@ -23,7 +26,15 @@ bool orw_column_allows(const orw_column_type *type, float value) {
 }
 
 int orw_column_width(const orw_column_type *type) {
-    return type->kind == ORW_COLUMN_CATEGORY && type->count > 2 ? type->count : 1;
+    int bits = 1;
+    if (type->kind != ORW_COLUMN_CATEGORY || type->count <= 2) return 1;
+    while (1 << bits < type->count) bits++;
+    return type->count <= MOST_ONE_HOT ? type->count : bits;
+}
+
+/* Number k of a category's code, -1 or 1. */
+static double code_of(const orw_column_type *type, int rank, int k) {
+    return (type->count <= MOST_ONE_HOT ? k == rank : rank >> k & 1) ? 1 : -1;
 }
 
 static double to_scale(const orw_column_type *type, double value) {
@@ -52,17 +63,23 @@ static float decode_scalar(const orw_column_type *type, double t) {
 void orw_column_encode(const orw_column_type *type, float value, double *t) {
     const int width = orw_column_width(type);
     const double scalar = encode_scalar(type, value);
-    for (int k = 0; k < width; k++) t[k] = width == 1 ? scalar : k == scalar;
+    for (int k = 0; k < width; k++) t[k] = width == 1 ? scalar : code_of(type, (int)scalar, k);
 }
 
 float orw_column_decode(const orw_column_type *type, const double *t) {
     const int width = orw_column_width(type);
-    int largest = 0;
-    for (int k = 0; k < width; k++) {
+    int nearest = 0;
+    double best = -INFINITY;
+    for (int k = 0; k < width; k++)
         if (!isfinite(t[k])) return NAN;
-        if (t[k] > t[largest]) largest = k;
+    if (width == 1) return decode_scalar(type, *t);
+    for (int rank = 0; rank < type->count; rank++) {
+        double product = 0;
+        for (int k = 0; k < width; k++) product += code_of(type, rank, k) * t[k];
+        if (product > best) nearest = rank;
+        best = fmax(best, product);
     }
-    return decode_scalar(type, width == 1 ? *t : largest);
+    return type->values[nearest];
 }
 
 /* Of the encoded values, by Welford's update. */
@@ -99,7 +116,7 @@ void orw_column_fit(orw_column_type *type, int count, const float *x, double *me
     if (*scale == 0) {
         *mean = x[0];
     } else if (orw_column_width(type) > 1) {
-        *mean = 1.0 / type->count;
-        *scale = 1 / sqrt(4 * log(type->count)); /* the hot number exceeds the largest of so many normal deviates */
+        *mean = type->count <= MOST_ONE_HOT ? 2.0 / type->count - 1 : 0;
+        *scale = 1;
     }
 }

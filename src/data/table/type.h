@@ -6,7 +6,7 @@
 
 #include "orw/private/columns.h"
 
-enum { ORW_MOST_LEVELS = 256 };
+enum { ORW_WIDEST_CODE = 8, ORW_MOST_LEVELS = 1 << ORW_WIDEST_CODE };
 #define ORW_COLUMN_KINDS "real|integer|levels|category|boolean|id"
 typedef enum orw_column_kind {
     ORW_COLUMN_REAL,
