@@ -171,7 +171,7 @@ check_arguments() {
     if [ "$published" = yes ] && [ "${stages[*]}" != figures ]; then die "--published: found without the stage figures alone"; fi
     if [ "$replaced" = yes ] && [ "${stages[*]}" != clean ]; then die "--replaced: found without the stage clean alone"; fi
     case $np in
-        '') np=$(cores) ;;
+        '') ;;
         *[!0-9]* | 0*) die "--np: found '$np', expected a whole number from 1 up" ;;
     esac
     if [ -n "$only" ] && [ ! -f "${tree}experiments/$only/$profile.conf" ]; then
@@ -348,6 +348,7 @@ case " ${stages[*]} " in
         need_out
         case " ${stages[*]} " in *" build "*) ;; *) plan_experiments ;; esac ;;
 esac
+[ -n "$np" ] || np=$(cores)
 say_total
 for stage in "${stages[@]}"; do
     "stage_$stage"

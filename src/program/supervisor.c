@@ -9,7 +9,8 @@
 #include "orw/private/relay.h"
 #include "process.h"
 
-static const int handled[] = {SIGUSR1, SIGTERM, SIGINT, SIGQUIT, SIGTSTP, SIGCHLD};
+/* SIGPIPE comes when Ctrl-C has ended a `tee` behind us, and must not cost the checkpoints. */
+static const int handled[] = {SIGUSR1, SIGPIPE, SIGTERM, SIGINT, SIGQUIT, SIGTSTP, SIGCHLD};
 enum { HANDLED = sizeof handled / sizeof *handled };
 
 typedef struct slot {
@@ -38,7 +39,7 @@ static void handle(int number) {
     if (number == SIGTSTP) received.suspend = 1;
     if (number == SIGTSTP || number == SIGCHLD) return; /* the latter only ends the waiting */
     received.stop = 1;
-    if (number == SIGUSR1) return;
+    if (number == SIGUSR1 || number == SIGPIPE) return;
     if (received.terminated == 0) received.terminated = orw_seconds();
     if (number == SIGQUIT || orw_seconds() - received.terminated > together) received.abort = 1;
 }

@@ -79,7 +79,7 @@ in_state() { # in_state RUN PATTERN: waits for it
     done
     return 1
 }
-for signal in USR1 TERM; do
+for signal in USR1 TERM PIPE; do
     start wait wait2
     kill -s $signal $scheduler
     wait $scheduler

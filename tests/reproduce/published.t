@@ -5,6 +5,7 @@ tab=$(printf '\t')
 mkdir -p build/bin
 printf '#!/bin/sh\necho sheet > "$3"\n' > build/bin/orw
 chmod +x build/bin/orw
+export SCHEDULER="$BUILD/bin/finetune"
 BUILD=$PWD/build export BUILD
 
 # world NAME SEEDS END: results of target_image whose rewards end near END.
@@ -272,7 +273,6 @@ is "$(rule 2,2,2,3 2,2,2,3) $(rule 2,2,2,3 2.1,2.1,2.1,3)" "agrees differs" "num
 
 # One number of each experiment again, by a program that stops where it is asked to.
 mkdir -p again/bin
-export SCHEDULER="$BUILD/bin/finetune"
 HERE=$PWD export HERE
 cat > again/bin/target_image <<'END'
 #!/bin/sh
