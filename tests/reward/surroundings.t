@@ -43,8 +43,8 @@ score $ORW_MPIRUN -n 2
 is "$(grep -o 'I am . .' tap.err | sort -u | xargs)" "I am 0 0 I am 1 1" "programs of two ranks know which they are"
 score env SLURM_PROCID=5 SLURM_LOCALID=1 OMP_NUM_THREADS=2
 like "$err" 'I am 5 1, BLAS \.' "under srun, too; and nothing overrules OMP_NUM_THREADS"
-run bash -c '. "$ORW_ROOT/scripts/abreast.sh"; abreast 2 "$(seq 4)" sh -c "echo \$ORW_LOCAL_RANK"'
-is "$(sort -u tap.out | xargs)" "0 1" "so do runs side by side"
+score env MPI_LOCALRANKID=1 ORW_LOCAL_RANK_OFFSET=3
+like "$err" 'I am 0 4,' "so do the ranks of runs side by side"
 
 cat > cores.c << 'END'
 #include <orw/reward_plugin.h>
