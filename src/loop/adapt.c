@@ -11,6 +11,14 @@ static double target_ess(const orw_config *config, const orw_method *method) {
     return method->tau == 0 ? 0 : orw_number_of(config, "weight.target_ess");
 }
 
+static bool has_targets(const orw_config *config) {
+    return orw_number_of(config, "weight.target_ess") != 0 || orw_number_of(config, "finetune.target_distance") != 0;
+}
+
+const orw_method *orw_adapted_method(const orw_finetune_state *state) {
+    return has_targets(state->setup->place->config) ? &state->method : state->setup->method;
+}
+
 static bool has_papers_weights(const orw_method *method) {
     return method->weigh == orw_method_orw.weigh;
 }
@@ -58,21 +66,21 @@ static double next_alpha(const orw_finetune_state *state) {
 static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
     orw_method *method = &state->method;
     const double share = target_ess(state->setup->place->config, state->setup->method);
-    if (share == 0 || !has_papers_weights(method)) return orw_weigh_samples(method, batch);
+    if (share == 0 || !has_papers_weights(method)) return orw_weigh_samples(orw_adapted_method(state), batch);
     if (method->normalise == ORW_NORMALISE_NONE) method->normalise = ORW_NORMALISE_MEAN;
     const int groups = method->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
     return orw_comm_agree(state->comm, orw_weigh_to_ess(batch, groups, share, &method->tau));
 }
 
 orw_status orw_adapt_and_weigh(orw_finetune_state *state) {
+    state->method = *state->setup->method; /* a program may change it between rounds */
     state->method.alpha = next_alpha(state);
     ORW_CALL(weigh(state, state->batch));
     return state->pairs ? weigh(state, state->pairs) : ORW_OK; /* these are learnt from, so their tau is logged */
 }
 
 void orw_adapt_columns(const orw_config *config, orw_column columns[ORW_ADAPT_COLUMNS]) {
-    if (orw_number_of(config, "weight.target_ess") == 0 && orw_number_of(config, "finetune.target_distance") == 0)
-        return;
+    if (!has_targets(config)) return;
     columns[0] = (orw_column){"tau", "1/reward", "inverse temperature of the round's weights (weight.target_ess)"};
     columns[1] = (orw_column){"alpha", "", "weight of the W2 term in the round (finetune.target_distance)"};
 }

@@ -8,6 +8,9 @@
 orw_status orw_adapt_check(const orw_config *config, const orw_method *method);
 /* Sets state->method for this round, and the weights of the batch and of its pairs. Collective. */
 orw_status orw_adapt_and_weigh(orw_finetune_state *state);
+/* What the method's functions get as `self`. Without targets it is the caller's own, which may be a member of a larger
+ * structure. Not collective. */
+const orw_method *orw_adapted_method(const orw_finetune_state *state);
 
 /* The last columns of the table "metrics", tau and alpha. A run without a target has neither. */
 enum { ORW_ADAPT_COLUMNS = 2 };

@@ -4,6 +4,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "adapt.h"
 #include "baseline.h"
 #include "minibatch.h"
 #include "orw/local.h"
@@ -75,7 +76,7 @@ static orw_tensor *loss_of(const round_context *now, const orw_lesson *lesson, o
     const orw_finetune_setup *setup = now->state->setup;
     if (!orw_terms_draw(terms, setup->seed, now->update, lesson->first, lesson->x1, lesson->rollout)) return NULL;
     if (out && !orw_terms_leave_out(terms, out)) return NULL;
-    return setup->method->loss(&now->state->method, terms);
+    return setup->method->loss(orw_adapted_method(now->state), terms);
 }
 
 /* Once more where the loss is not finite and may be skipped: without the samples that spoil it, be they all of the

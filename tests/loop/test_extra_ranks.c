@@ -25,6 +25,20 @@ static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored
     return ORW_OK;
 }
 
+static const orw_method *given;
+static orw_method original;
+static int copies; /* calls that got another address than the given method's */
+
+static orw_status weigh(const orw_method *self, orw_batch *batch) {
+    copies += self != given;
+    return original.weigh(self, batch);
+}
+
+static orw_tensor *loss(const orw_method *self, orw_terms *terms) {
+    copies += self != given;
+    return original.loss(self, terms);
+}
+
 /* To the end, however often a signal stops it. */
 static bool run(fixture *self, const orw_comm *comm, const char *method_name, const char *name) {
     orw_reward reward = {.name = "pixel", .score = score};
@@ -39,8 +53,11 @@ static bool run(fixture *self, const orw_comm *comm, const char *method_name, co
                                       .method = &method,
                                       .conditions = {CLASSES, 1, (const int[]){0, 1, 2}}};
     if (orw_method_make(method_name, 0.3, self->config, &method) != ORW_OK) return false;
+    given = &method, original = method;
+    method.weigh = weigh, method.loss = loss;
     orw_status status = ORW_STOPPED;
     for (int calls = 0; status == ORW_STOPPED && calls < 100; calls++) status = orw_finetune(&setup);
+    given = NULL;
     return status == ORW_OK;
 }
 
@@ -78,6 +95,7 @@ static void tests(fixture *self) {
     ok(same_as_one_rank(self, &nodes, "flow_grpo", "rollouts"), "rollouts reach their shard from another node");
     if (orw_signals_catch() == ORW_OK) raise(SIGUSR1);
     ok(same_as_one_rank(self, &nodes, "flow_grpo", "stopped"), "and so they do when the run stops after every piece");
+    ok(copies == 0, "a method gets its own address, so it may be a member of a larger structure");
     test_useful_ranks(self);
 }
 
