@@ -88,10 +88,10 @@ static int set_attributes(posix_spawnattr_t *attributes, bool deaf) {
 }
 
 /* posix_spawn and not fork: an MPI process may hold memory that must not be copied. Returns an errno, or 0. */
-static int spawn(orw_child *child, char *const *words, const int theirs[PIPES]) {
+static int spawn(orw_child *child, char *const *words, const char *columns, const int theirs[PIPES]) {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
-    char **own = orw_reward_environment(child->watchdog.scratch);
+    char **own = orw_reward_environment(child->watchdog.scratch, columns);
     int failed = own ? posix_spawn_file_actions_init(&actions) : ENOMEM;
     if (failed) {
         free(own);
@@ -116,7 +116,7 @@ static int spawn(orw_child *child, char *const *words, const int theirs[PIPES]) 
     return failed;
 }
 
-orw_status orw_child_start(const char *name, char *const *words, orw_child **child) {
+orw_status orw_child_start(const char *name, char *const *words, const char *columns, orw_child **child) {
     int theirs[PIPES] = {-1, -1, -1}, failed = 0;
     orw_child *made = *child = calloc(1, sizeof *made);
     if (!made) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to start it", name);
@@ -130,7 +130,7 @@ orw_status orw_child_start(const char *name, char *const *words, orw_child **chi
     }
     if (!failed) failed = orw_watchdog_start(&made->watchdog);
     const orw_binding binding = orw_binding_loosen();
-    if (!failed) failed = spawn(made, words, theirs);
+    if (!failed) failed = spawn(made, words, columns, theirs);
     orw_binding_restore(&binding);
     for (int p = 0; p < PIPES; p++) close_end(&theirs[p]);
     if (!failed) {

@@ -6,8 +6,8 @@
 
 typedef struct orw_child orw_child;
 /* Starts words[0], a path, with these words, which end with NULL; no shell sees them. `name` stands in errors and
- * before what the child prints for people; borrowed. */
-orw_status orw_child_start(const char *name, char *const *words, orw_child **child);
+ * before what the child prints for people; borrowed. `columns` is its ORW_COLUMNS, or NULL. */
+orw_status orw_child_start(const char *name, char *const *words, const char *columns, orw_child **child);
 /* The time limit of its first request starts when it begins to read, for which it has so many seconds. */
 void orw_child_allow_start(orw_child *child, double seconds);
 /* Sends the request and waits for the answer: a count and so many reals, all of 4 bytes, little-endian. An error where

@@ -21,6 +21,7 @@ typedef struct plugin {
     void *library, *made; /* library NULL: not loaded yet; made: the plugin's state */
     const orw_plugin_reward *offers;
     orw_trace trace;
+    char *columns; /* of orw_reward_copy_columns */
 } plugin;
 
 /* The plugin whose code is running. It may call exit, which would end this program as if all were done. */
@@ -36,6 +37,7 @@ static orw_status open(orw_reward *self, const orw_reward_host *host, const char
     plugin *me = self->state = calloc(1, sizeof *me);
     if (!me) return orw_error(ORW_ERR_SYSTEM, "no memory for a plugin");
     me->host = host;
+    ORW_CALL(orw_reward_copy_columns(host, &me->columns));
     /* A name without a slash would be looked for among the system's libraries. */
     snprintf(me->path, sizeof me->path, "%s%s", strchr(argument, '/') ? "" : "./", orw_home_expand(argument));
     orw_reward_label_file(me->path, self->label);
@@ -109,6 +111,7 @@ static void close_plugin(orw_reward *self) {
         unload(me, ORW_OK);
         at_work = NULL;
     }
+    if (me) free(me->columns);
     free(me);
     self->state = NULL;
 }
@@ -133,6 +136,7 @@ static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored
     const size_t count = (size_t)samples->count;
     char *texts = NULL;
     (void)tape;
+    ORW_CALL(orw_reward_export_columns(me->columns));
     at_work = me->path;
     const orw_binding binding = orw_binding_loosen(); /* for the threads that it starts */
     orw_status status = me->library ? ORW_OK : load(me);

@@ -6,6 +6,10 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "orw/local.h"
+#include "orw/private/context.h"
+#include "orw/tabular.h"
+
 #define LIST(...) ((const char *const[]){__VA_ARGS__, NULL})
 
 static bool begins_with_one(const char *text, const char *const *starts) {
@@ -21,24 +25,43 @@ static int number_in(const char *const *names) {
     return 0;
 }
 
+orw_status orw_reward_copy_columns(const orw_reward_host *host, char **columns) {
+    const orw_context *context = orw_context_of(host->config);
+    if (context && context->columns) {
+        ORW_LOCAL(orw_columns_destroy) orw_columns *own = NULL;
+        ORW_CALL(orw_columns_parse(context->columns, &own));
+        ORW_CALL(orw_rewards_name_columns(own->count, own->names));
+    }
+    const char *value = getenv("ORW_COLUMNS");
+    *columns = value ? strdup(value) : NULL;
+    return *columns || !value ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for the names of columns");
+}
+
+orw_status orw_reward_export_columns(const char *columns) {
+    const char *value = getenv("ORW_COLUMNS");
+    const bool same = value && columns ? strcmp(value, columns) == 0 : value == columns;
+    return same ? ORW_OK : orw_rewards_name_columns(columns != NULL, &columns); /* setenv is not thread-safe */
+}
+
 /* Without what a launcher says to this process, Open MPI's ranks by settings of its own, too: a child that is an MPI
  * program itself is none of ours. Nor is it told LOCAL_RANK, on which PyTorch's libraries look for their peers. Python
  * holds back what is printed to a pipe until there is a lot of it: what does not belong among the answers is to be seen
  * at the first trial, not after hours. */
-char **orw_reward_environment(const char *scratch) {
-    enum { TEXT = 32, ADDED = 4 };
+char **orw_reward_environment(const char *scratch, const char *columns) {
+    enum { TEXT = 32, ADDED = 5 };
     const char *const *dropped = LIST(
         "PMIX_", "PMI_", "OMPI_COMM_WORLD_", "OMPI_WORLD_", "OMPI_UNIVERSE_SIZE=", "OMPI_APP_CTX_",
         "OMPI_NUM_APP_CTX=", "OMPI_FIRST_RANKS=", "OMPI_COMMAND=", "OMPI_ARGV=", "OMPI_FILE_LOCATION=", "OMPI_MCA_ess",
         "OMPI_MCA_orte_", "OMPI_MCA_initial_wdir=", "OMPI_MCA_num_procs=", "PRTE_LAUNCHED=", "HYDI_CONTROL_FD=",
-        "ORW_RANK=", "ORW_LOCAL_RANK=", "ORW_SCRATCH=");
+        "ORW_RANK=", "ORW_LOCAL_RANK=", "ORW_SCRATCH=", "ORW_COLUMNS=");
     /* mpirun before SLURM, which may have started mpirun's daemon; runs side by side are told by who starts them. */
     const int rank = number_in(LIST("OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK", "SLURM_PROCID"));
     const int local = number_in(LIST("OMPI_COMM_WORLD_LOCAL_RANK", "MPI_LOCALRANKID", "MV2_COMM_WORLD_LOCAL_RANK",
                                      "PALS_LOCAL_RANKID", "ORW_LOCAL_RANK", "SLURM_LOCALID"));
     size_t count = 0, kept = 0;
     while (environ[count]) count++;
-    char **own = malloc((count + ADDED + 1) * sizeof *own + ADDED * TEXT + strlen(scratch));
+    const size_t names = columns ? strlen(columns) : 0;
+    char **own = malloc((count + ADDED + 1) * sizeof *own + ADDED * TEXT + strlen(scratch) + names);
     if (!own) return NULL;
     char *texts = (char *)(own + count + ADDED + 1);
     for (size_t i = 0; i < count; i++)
@@ -47,6 +70,7 @@ char **orw_reward_environment(const char *scratch) {
     snprintf(own[kept++] = texts + TEXT, TEXT, "ORW_LOCAL_RANK=%d", local + number_in(LIST("ORW_LOCAL_RANK_OFFSET")));
     if (!getenv("PYTHONUNBUFFERED")) own[kept++] = strcpy(texts + 2 * TEXT, "PYTHONUNBUFFERED=1");
     if (*scratch) snprintf(own[kept++] = texts + 3 * TEXT, TEXT + strlen(scratch), "ORW_SCRATCH=%s", scratch);
+    if (columns) snprintf(own[kept++] = texts + 4 * TEXT + strlen(scratch), TEXT + names, "ORW_COLUMNS=%s", columns);
     own[kept] = NULL;
     return own;
 }

@@ -5,9 +5,17 @@
 #include <sched.h>
 #include <stdbool.h>
 
-/* The environment of a reward's program, with ORW_RANK, ORW_LOCAL_RANK and, unless `scratch` is empty, ORW_SCRATCH.
- * One block for free(); NULL: no memory. */
-char **orw_reward_environment(const char *scratch);
+#include "orw/reward.h"
+
+/* The value of ORW_COLUMNS for a reward that is being opened, which keeps it because another experiment may change the
+ * variable. The caller frees; NULL: it is unset. */
+orw_status orw_reward_copy_columns(const orw_reward_host *host, char **columns);
+/* Sets the variable to that value, for a plugin, which reads this process's environment. */
+orw_status orw_reward_export_columns(const char *columns);
+
+/* The environment of a reward's program, with ORW_RANK, ORW_LOCAL_RANK, ORW_COLUMNS unless `columns` is NULL, and
+ * ORW_SCRATCH unless `scratch` is empty. One block for free(); NULL: no memory. */
+char **orw_reward_environment(const char *scratch, const char *columns);
 
 /* mpirun binds a rank to one core, and whatever the rank starts inherits that. Between these two calls this thread may
  * use all of its launcher's cores, if the ranks leave some idle or OMP_NUM_THREADS asks for more than the rank has. */

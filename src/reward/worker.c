@@ -11,6 +11,7 @@
 
 #include "orw/home.h"
 #include "orw/local.h"
+#include "surroundings.h"
 
 enum { PROTOCOL = 1, HEADER = 40 };
 static const double to_start = 300; /* seconds, at least, that loading may take where it has a limit of its own */
@@ -86,7 +87,7 @@ orw_status orw_worker_open(orw_reward *self, const orw_reward_host *host, const 
     me->piece = orw_piece_asked(host->config);
     me->tolerant = orw_on_nan_is(host->config, "worst");
     snprintf(me->name, sizeof me->name, "%s:%s", self->name, argument);
-    return ORW_OK;
+    return orw_reward_copy_columns(host, &me->columns);
 }
 
 void orw_worker_watch(orw_worker *me, const char *path) {
@@ -109,6 +110,7 @@ void orw_worker_close(orw_reward *self) {
     orw_worker *me = self->state;
     if (!me) return;
     orw_child_end(&me->child);
+    free(me->columns);
     free(me->own);
     free(me);
     self->state = NULL;
@@ -178,7 +180,7 @@ static orw_status start(orw_worker *me) {
     const double seconds = fmax(me->timeout, to_start);
     me->used = false;
     me->deaf = orw_signals_asked();
-    ORW_CALL(orw_child_start(me->name, me->words, &me->child));
+    ORW_CALL(orw_child_start(me->name, me->words, me->columns, &me->child));
     if (!me->preamble && me->tolerant) orw_child_allow_start(me->child, seconds);
     if (!me->preamble) return ORW_OK;
     ORW_CALL(orw_child_ask(me->child, me->preamble, strlen(me->preamble), 0, NULL, seconds));

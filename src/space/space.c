@@ -43,6 +43,7 @@ orw_status orw_space_prepare_rewards(const orw_space *space, const orw_config *c
 void orw_space_release_rewards(const orw_config *config) {
     orw_context *context = orw_context_of(config);
     if (!context) return;
+    if (context->columns) orw_rewards_name_columns(0, NULL); /* the next experiment may have none */
     free(context->columns);
     context->columns = NULL;
     context->trial = (orw_trial){0};
