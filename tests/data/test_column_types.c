@@ -150,6 +150,26 @@ static void test_files(void) {
        "a stored category needs its label");
 }
 
+static void test_identifiers(void) {
+    static const struct {
+        const char *before, *after;
+        int first, distinct, columns; /* columns 0: refused */
+    } cases[] = {{"", "", 1, 24, 1},      {"", "", 1001, 24, 1},  {"", "", 17, 24, 2},
+                 {"L", "", 1, 13, 2},     {"L", "", 1, 22, 1},    {"", ".png", 1, 24, 1},
+                 {"", ".5 mm", 1, 24, 0}, {"$", ".50", 1, 24, 0}, {"", " mm", 1, 3, 2}};
+    for (size_t k = 0; k < sizeof cases / sizeof *cases; k++) {
+        ORW_LOCAL(orw_dataset_destroy) orw_dataset *set = NULL;
+        char text[1000] = "a,b\n";
+        for (int i = 0; i < 24; i++)
+            orw_append(text, sizeof text, "%s%d%s,%d.125\n", cases[k].before, cases[k].first + i % cases[k].distinct,
+                       cases[k].after, i * 7 % 24);
+        const bool read = open_text(text, "auto", "", &set) == ORW_OK;
+        ok(read ? set->channels == cases[k].columns : !cases[k].columns && strstr(orw_error_text(), "unit"),
+           "%d values from %s%d%s: %d columns", cases[k].distinct, cases[k].before, cases[k].first, cases[k].after,
+           cases[k].columns);
+    }
+}
+
 int main(void) {
     orw_log_enable(false);
     test_encoding("auto");
@@ -157,5 +177,6 @@ int main(void) {
     test_constraints();
     test_refusals();
     test_files();
+    test_identifiers();
     return done_testing();
 }

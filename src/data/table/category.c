@@ -1,4 +1,5 @@
 /* category.c - columns of text. While the file is read, texts are numbered in the order in which they appear. */
+#include <ctype.h>
 #include <math.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -87,12 +88,45 @@ static orw_status find_label(const orw_column_type *type, const char *text, floa
     return orw_error(ORW_ERR_INPUT, "found '%s', expected one of the categories that the model is trained on", text);
 }
 
+/* Whether most rows have a text that no other row has. */
+static bool is_mostly_unique(const orw_typed_column *column, int rows, const float *x) {
+    int uses[ORW_MOST_LEVELS] = {0}, unique = 0;
+    if (column->free_text) return true;
+    for (int i = 0; i < rows; i++) uses[(int)x[i]]++;
+    for (int k = 0; k < ORW_MOST_LEVELS; k++) unique += uses[k] == 1;
+    return is_mostly_distinct(column, rows) && 2 * unique > rows;
+}
+
+/* What follows the number in "12.5 mm" or "$3.20". NULL: the text is no amount, as "17.png" or "0017A". */
+static const char *unit_of(const char *text) {
+    text += strspn(text, "+-$€£¥ ");
+    const size_t length = strspn(text, "0123456789.,");
+    const bool padded = text[0] == '0' && isdigit((unsigned char)text[1]);
+    if (length == 0 || padded || text[length - 1] == '.' || strpbrk(text + length, "_-.")) return NULL;
+    return text + length + (text[length] == ' ');
+}
+
+static bool has_common_unit(const vocabulary *found) {
+    const char *first = found->first_word ? unit_of(found->first_word) : NULL;
+    int same = 0;
+    for (int k = 0; first && k < found->count; k++) {
+        const char *unit = unit_of(found->texts[k]);
+        same += unit && strcmp(unit, first) == 0;
+    }
+    return same > 1 && 2 * same > found->count;
+}
+
 static orw_status infer_kind(orw_typed_column *column, const vocabulary *found, int rows, const float *x) {
     int empty = 0;
     for (int i = 0; i < rows && !column->free_text; i++) empty += !*found->texts[(int)x[i]];
     const bool notes = orw_header_is_note(column->name) || empty == rows ||
                        (2 * empty > rows && 2 * (found->count - 1) > rows - empty);
-    column->type.kind = notes || is_mostly_distinct(column, rows) ? ORW_COLUMN_ID : ORW_COLUMN_CATEGORY;
+    column->type.kind = notes || is_mostly_unique(column, rows, x) ? ORW_COLUMN_ID : ORW_COLUMN_CATEGORY;
+    if (!notes && is_mostly_distinct(column, rows) && has_common_unit(found))
+        return orw_error(ORW_ERR_INPUT,
+                         "found '%s', expected a number without its unit; data.drop leaves the column out, data.types "
+                         "can make it a category",
+                         found->first_word);
     if (found->numbers < 2 || 2 * found->numbers <= found->count || !found->first_word) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "found '%s' among numbers, expected a number in every row; data.drop leaves the column out, "

@@ -90,12 +90,13 @@ static bool names_identifier(const char *name) {
 }
 
 bool orw_column_is_identifier(const char *name, bool first_column, int count, const float *x, const float *sorted) {
-    enum { FEWEST_ROWS = 10 };
+    enum { FEWEST_ROWS = 10, LEAST_SERIAL = 1000 };
     const statistics found = statistics_of(count, sorted);
     for (int i = 0; i < count; i++)
         if (x[i] != floorf(x[i]) || x[i] < 0) return false;
     /* Long serial numbers collide in float32. */
     if (names_identifier(name)) return 2 * found.distinct > count || !found.whole;
+    if (sorted[0] > 1 && sorted[0] < LEAST_SERIAL) return false; /* a sweep, such as 17 to 46 teeth */
     const bool consecutive = count >= FEWEST_ROWS && found.distinct == count && found.span == count;
     return consecutive && (first_column || memcmp(x, sorted, (size_t)count * sizeof *x) == 0);
 }
