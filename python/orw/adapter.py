@@ -305,7 +305,7 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
 
     answer(struct.pack("<I", 0))
     shown = set()
-    trial, checked = "trial" in flags, False
+    trial, checked = "trial" in flags, "budget" in flags
     for samples, captions in requests(source):
         count = len(samples)
         try:
@@ -342,7 +342,7 @@ def message(kind: bytes, text: str) -> bytes:
 
 
 def main(path: str, name: str, flags: str, *listed: str) -> None:
-    """`flags`, with commas between: captions, trial, quiet, columns (a line of JSON comes first). `listed`: reward.files."""
+    """`flags`, with commas between: captions, trial, quiet, budget (no extra calls), columns (a line of JSON comes first). `listed`: reward.files."""
     columns = sys.stdin.buffer.readline().decode() if "columns" in flags else "{}"
     # Neither the function nor a program that it starts may read a request or write into an answer.
     source, sink = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")

@@ -20,7 +20,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
             "textfile base home base imported store named base version base diffusion model labels model latent model pipeline store " \
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \
             "columns data dataset data pretrained store resize data tabular data judge metric terms method pool parallel cost fit prompted fit " \
-            "blend model solver flow", pairs, " ")
+            "blend model solver flow score_cache reward budget loop", pairs, " ")
         for (i = 1; pairs[i]; i += 2) module_of[pairs[i]] = pairs[i + 1]
     }
     function header(name) { sub(/^.*\//, "", name); sub(/\.h$/, "", name); return name in module_of ? module_of[name] : name }

@@ -97,6 +97,22 @@ const orw_option orw_finetune_options[] = {
     {"finetune.relabel", ORW_BOOL, "", "false", 0, 0, NULL,
      "with prompts and a minibatch: every sample is scored under every prompt, and teaches those that it fits",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.calls", ORW_INT, "calls", "0", 0, 1e7, NULL,
+     "tables only: a budget of reward calls, trial and evaluations included, in place of finetune.rounds and "
+     "evaluate.every. No design is scored twice, best.csv ranks them, and --extend raises the budget "
+     "(docs/designs.md). 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.replay", ORW_INT, "designs", "0", 0, 1e7, NULL,
+     "on a budget: updates draw finetune.minibatch designs, any number, from all that were scored, with weights "
+     "exp(-rank / replay) in place of the method's. 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.screen", ORW_INT, "", "1", 1, 1000, NULL,
+     "on a budget: candidates that are drawn for each reward call; a Gaussian process chooses among them. 1: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.spacing", ORW_REAL, "", "0.15", 0, 100, NULL,
+     "screening prefers candidates at least this far from every scored design, as the root mean square over "
+     "standardised columns",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"weight.target_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
      "choose tau in each round so that the effective sample size of the weights is this share of the batch, whatever "
      "the reward's scale; try 0.7. Weights then have mean 1, and weight.tau only matters if it is 0, for no reward. 0: "

@@ -10,6 +10,7 @@
 
 #include "finetune.h"
 #include "orw/local.h"
+#include "search.h"
 
 enum { MOST = 256 }; /* samples that a step is timed on */
 
@@ -195,7 +196,7 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const int batch = orw_config_int(config, "finetune.batch"), piece = piece_of(self, "finetune.batch");
     const int minibatch = (int)orw_number_of(config, "finetune.minibatch"), learnt = minibatch ? minibatch : batch;
     const int shard = learnt / orw_config_int(config, "parallel.shards");
-    const double rounds = orw_config_int(config, "finetune.rounds");
+    const double rounds = orw_planned_rounds(config);
     const double updates = rounds * orw_config_int(config, "finetune.updates_per_round");
     const int fixed = (method->alpha > 0) + (method->control_variate > 0 || !orw_method_is_weighted_flow(method));
     const bool local = method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0;
@@ -207,7 +208,8 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
                  score = each.decode.seconds + each.trained;
     const double weigh = 2.0 * method->ratio_points * each.forward.seconds;
     const int prompts = orw_asks_for(config, "finetune.relabel") ? setup->conditions.count : 1;
-    self->estimator->cost->divided += rounds * batch * (draw + score + weigh);
+    self->estimator->cost->divided +=
+        rounds * batch * (orw_number_of(config, "finetune.screen") * draw + score + weigh);
     self->estimator->cost->uncounted += (rounds * batch * prompts + (local ? updates * learnt : 0)) * each.own[0];
     add_pieces(self, piece, fmax(draw, fmax(score, weigh)));
     const double learn = each.train.seconds + (fixed + orw_network_blend_until(setup->network)) * each.forward.seconds +
@@ -224,7 +226,7 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
 
 static orw_status add_run(trial *self) {
     const orw_config *config = self->config;
-    const int rounds = orw_config_int(config, "finetune.rounds"), every = orw_config_int(config, "evaluate.every");
+    const int rounds = orw_planned_rounds(config), every = orw_evaluation_interval(config);
     const double times = ceil((double)rounds / every) + !self->setup->reference_row;
     const double apart = fmax(every, orw_number_of(config, "evaluate.trajectory_every"));
     double bytes;

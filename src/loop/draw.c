@@ -65,29 +65,3 @@ orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *samp
     *sampler = orw_sampler_ode(&solver);
     return ORW_OK;
 }
-
-/* Where a batch holds the conditions no whole number of times, every round goes on where the last one ended. */
-static orw_status turn_conditions(orw_finetune_state *state) {
-    const orw_conditions *conditions = &state->setup->conditions;
-    const int size = state->batch->plan.batch;
-    if (conditions->count == 0 || size % conditions->count == 0) return ORW_OK;
-    return orw_comm_agree(state->comm, orw_batch_set_conditions(state->batch, conditions,
-                                                                (int)(state->round * size % conditions->count)));
-}
-
-/* x1 ~ q_old. */
-orw_status orw_finetune_draw(orw_finetune_state *state) {
-    ORW_CALL(turn_conditions(state));
-    orw_pace_begin(&state->pace, "round", state->round + 1);
-    const orw_field *policy = state->behaviour.moved ? &state->behaviour.field : &state->reference;
-    orw_sample_set_begin(&state->samples, policy, ORW_PURPOSE_DRAW, (int)state->round);
-    ORW_CALL(orw_finetune_resume_samples(state, &state->samples));
-    const bool cached = !state->behaviour.moved && orw_cache_applies(&state->samples);
-    bool found = false;
-    if (cached) ORW_CALL(orw_cache_load(&state->samples, &found));
-    ORW_CALL(orw_draw_samples(&state->samples, &state->sampler, state->setup->seed,
-                              orw_config_bool(state->setup->place->config, "finetune.clamp")));
-    if (cached && !found) orw_cache_save(&state->samples);
-    orw_finetune_clock(state, ORW_PHASE_SAMPLE);
-    return ORW_OK;
-}

@@ -8,6 +8,7 @@
 #include "orw/local.h"
 #include "orw/private/blend.h"
 #include "orw/private/context.h"
+#include "search.h"
 
 /* At fresh t and x0 each. */
 static orw_status make_updates(orw_finetune_state *state) {
@@ -41,7 +42,7 @@ static orw_status stop_if_asked(orw_finetune_state *state) {
 
 /* Where the run stands, if it is time and was not done before. */
 static orw_status evaluate_in_turn(orw_finetune_state *state) {
-    const int every = orw_config_int(state->setup->place->config, "evaluate.every");
+    const int every = orw_evaluation_interval(state->setup->place->config);
     if (state->round % every != 0 && state->round != state->rounds) return ORW_OK;
     if (orw_table_get(state->evaluation, -1, "round") == (double)state->round) return ORW_OK;
     ORW_CALL(orw_finetune_evaluate(state));
@@ -64,10 +65,11 @@ static orw_status loop(orw_finetune_state *state) {
         const double unscored = orw_unscored_share(state->setup->rewards, state->batch);
         if (unscored > 0)
             snprintf(strchr(note, '\0'), sizeof note - strlen(note), ", %.1f %% unscored", 100 * unscored);
+        progress.total = state->rounds;
         orw_progress_update(&progress, (int)state->round, note);
     }
     orw_progress_end(&progress);
-    return ORW_OK;
+    return orw_comm_agree(state->comm, orw_search_finish(state));
 }
 
 static orw_status run(const orw_finetune_setup *setup) {

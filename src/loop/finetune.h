@@ -39,6 +39,7 @@ orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored);
 orw_status orw_leave_out_unscored(orw_sample_set *set, uint64_t seed);
 /* part[plan.batch, parts] on every rank; with the set's `prompts` part[plan.batch, prompts, parts]. Collective. */
 orw_status orw_score_pieces(const orw_sample_set *set, float *part);
+orw_status orw_score_cached(const orw_sample_set *set, float *part); /* the same, where there is a score cache */
 /* Did the rewards give sample i no finite number, whatever it counts as? The share of such samples. */
 bool orw_is_unscored(const orw_rewards *rewards, const orw_batch *batch, int i);
 double orw_unscored_share(const orw_rewards *rewards, const orw_batch *batch);
@@ -142,6 +143,7 @@ typedef struct orw_lesson {
 } orw_lesson;
 
 typedef struct orw_minibatch orw_minibatch;
+typedef struct orw_search orw_search;
 
 typedef struct orw_finetune_state {
     const orw_finetune_setup *setup;
@@ -163,6 +165,7 @@ typedef struct orw_finetune_state {
     orw_sample_set *at_work;  /* these or an evaluation's, while a checkpoint would have to hold them; else NULL */
     bool resumes;             /* saved samples have yet to be loaded */
     orw_minibatch *minibatch; /* NULL: an update takes the whole batch */
+    orw_search *search;       /* NULL: there is no budget of reward calls */
     orw_batch *pairs;         /* of samples and prompts (relabel.c), or NULL */
     orw_tape *side;
     float *gradient; /* [P + ORW_REPORT_SLOTS] */
@@ -178,9 +181,9 @@ typedef struct orw_finetune_state {
     orw_work work;
     orw_table *metrics, *evaluation, *timing; /* the work's */
     orw_column *metrics_columns, *evaluation_columns;
-    uint8_t *out;     /* [plan.per_shard] */
+    uint8_t *out;     /* [samples of a lesson] */
     float loss_scale; /* what this round's loss is computed times, so that it fits into float32: a power of two */
-    float *scaled;    /* [2, plan.per_shard], a lesson's weights and factors times that */
+    float *scaled;    /* [2, samples of a lesson], its weights and factors times that */
 } orw_finetune_state;
 
 orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state *state);

@@ -7,9 +7,11 @@
 #include <string.h>
 
 #include "adapt.h"
+#include "search.h"
 
 struct orw_minibatch {
     int count, per_shard;
+    double replay; /* finetune.replay; above 0 the pool is the archive */
     int *chosen;   /* [count], entries of the pool */
     float *factor; /* [count] */
     /* One shard's lesson. */
@@ -44,7 +46,7 @@ void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, in
     for (k = 0; k < count; k++) factor[k] = total > 0 ? (float)(step / importance(pool, alpha, chosen[k])) : 0;
 }
 
-static orw_status check(const orw_method *method, const orw_plan *plan, int count) {
+static orw_status check(const orw_method *method, const orw_plan *plan, int count, bool replays) {
     if (!orw_method_is_weighted_flow(method))
         return orw_error(ORW_ERR_INPUT,
                          "finetune.minibatch: found %d with the method %s; expected 0, or a method with the "
@@ -55,7 +57,7 @@ static orw_status check(const orw_method *method, const orw_plan *plan, int coun
                          "finetune.minibatch: found %d with weight.control_limit = local, which learns from all "
                          "samples; expected 0, or another limit",
                          count);
-    if (count % plan->shards == 0 && count <= plan->batch) return ORW_OK;
+    if (count % plan->shards == 0 && (replays || count <= plan->batch)) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "finetune.minibatch: found %d, expected a multiple of parallel.shards = %d, up to finetune.batch "
                      "= %d",
@@ -63,13 +65,15 @@ static orw_status check(const orw_method *method, const orw_plan *plan, int coun
 }
 
 static int size_asked(const orw_config *config) {
-    return orw_asks_for(config, "finetune.minibatch") ? orw_config_int(config, "finetune.minibatch") : 0;
+    if (orw_asks_for(config, "finetune.minibatch")) return orw_config_int(config, "finetune.minibatch");
+    return orw_asks_for(config, "finetune.replay") ? orw_config_int(config, "finetune.batch") : 0;
 }
 
 orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
     const int count = size_asked(config);
     ORW_CALL(orw_adapt_check(config, method)); /* programs check all of the loop's keys by this function */
-    if (count) ORW_CALL(check(method, plan, count));
+    ORW_CALL(orw_budget_check(config, method));
+    if (count) ORW_CALL(check(method, plan, count, orw_asks_for(config, "finetune.replay")));
     return orw_asks_for(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;
 }
 
@@ -83,6 +87,7 @@ orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch *
     if (made)
         *made = (orw_minibatch){.count = count,
                                 .per_shard = (int)part,
+                                .replay = orw_number_of(state->setup->place->config, "finetune.replay"),
                                 .chosen = calloc((size_t)count, sizeof(int)),
                                 .factor = calloc((size_t)count, sizeof(float)),
                                 .sample = calloc(part, sizeof(int)),
@@ -122,6 +127,13 @@ static const orw_batch *pool_of(const orw_finetune_state *state) {
 void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state) {
     const orw_batch *pool = pool_of(state);
     orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)state->optimiser->step, 0);
+    if (minibatch->replay > 0) {
+        orw_archive_draw(&state->search->archive, minibatch->replay, orw_stream_uniform(&stream), minibatch->count,
+                         minibatch->chosen);
+        for (int k = 0; k < minibatch->count; k++)
+            minibatch->factor[k] = (float)pool->plan.batch / (float)minibatch->count;
+        return;
+    }
     orw_choose_by_weight(pool, state->method.alpha, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen,
                          minibatch->factor);
     /* The engine divides by the batch, and the loss is a mean over the pool. */
@@ -129,10 +141,20 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
     for (int k = 0; k < minibatch->count; k++) minibatch->factor[k] *= share;
 }
 
-orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_state *state, int shard) {
+/* The weights decided the draw, so all that were drawn count alike. */
+static void copy_from_archive(orw_minibatch *minibatch, const orw_archive *archive, int first) {
+    const size_t D = archive->D;
+    for (int k = 0; k < minibatch->per_shard; k++) {
+        minibatch->sample[k] = minibatch->chosen[first + k];
+        minibatch->weight[k] = minibatch->factor[first + k];
+        memcpy(minibatch->x1 + (size_t)k * D, archive->x + (size_t)minibatch->sample[k] * D, D * sizeof(float));
+    }
+}
+
+static void copy_from_round(orw_minibatch *minibatch, const orw_finetune_state *state, int first) {
     const orw_batch *pool = pool_of(state), *batch = state->batch;
     const orw_conditions *conditions = &state->setup->conditions;
-    const int first = shard * minibatch->per_shard, entries_per_sample = pool->plan.batch / batch->plan.batch;
+    const int entries_per_sample = pool->plan.batch / batch->plan.batch;
     const size_t D = batch->D, width = (size_t)batch->condition_width;
     for (int k = 0; k < minibatch->per_shard; k++) {
         const int entry = minibatch->chosen[first + k], sample = entry / entries_per_sample;
@@ -145,11 +167,19 @@ orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_sta
                    conditions->values + (size_t)((pool->turn + entry) % conditions->count) * width,
                    width * sizeof(int));
     }
+}
+
+orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_state *state, int shard) {
+    const int first = shard * minibatch->per_shard;
+    if (minibatch->replay > 0)
+        copy_from_archive(minibatch, &state->search->archive, first);
+    else
+        copy_from_round(minibatch, state, first);
     return (orw_lesson){.count = minibatch->per_shard,
                         .first = first,
                         .sample = minibatch->sample,
                         .x1 = minibatch->x1,
-                        .conditions = batch->conditions ? minibatch->conditions : NULL,
+                        .conditions = state->batch->conditions ? minibatch->conditions : NULL,
                         .weight = minibatch->weight,
                         .common_weight = minibatch->common_weight,
                         .factor = minibatch->factor + first};

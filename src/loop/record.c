@@ -3,12 +3,13 @@
 #include <string.h>
 
 #include "adapt.h"
+#include "search.h"
 #include "tables.h"
 
 /* Shrinking samples with a rising reward: a solver with too few steps, or a reward that is fooled. Said once. */
 static void watch_spread(orw_finetune_state *state, double reward, double spread) {
     const orw_table *metrics = state->metrics;
-    if (state->warned || metrics->rows < 2) return;
+    if (state->warned || metrics->rows < 2 || state->search) return; /* a search is meant to narrow */
     double reward0 = orw_table_get(metrics, 0, "reward_mean"), spread0 = orw_table_get(metrics, 0, "pairwise_variance");
     if (!orw_have_shrunk(spread, spread0) || reward <= reward0) return;
     orw_warn(
@@ -74,6 +75,7 @@ orw_status orw_finetune_record(orw_finetune_state *state) {
     ORW_CALL(orw_table_append(state->timing, row));
     ORW_CALL(orw_work_write(&state->work));
     state->round++;
+    orw_search_plan(state);
     ORW_CALL(keep_policy(state)); /* before an evaluation, which may fail: the round is not made again */
     orw_finetune_clock(state, ORW_PHASE_WRITE);
     return ORW_OK;
@@ -89,6 +91,7 @@ static orw_status evaluate_policy(orw_finetune_state *state) {
     if (status == ORW_OK) status = orw_finetune_resume_samples(state, &evaluation.samples);
     if (status == ORW_OK)
         status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);
+    if (status == ORW_OK) status = orw_search_add(state, &evaluation.samples);
     status = orw_comm_agree(state->comm, status);
     if (status != ORW_OK) status = orw_finetune_save_on_failure(state, status); /* the round itself is done */
     state->at_work = NULL;
@@ -97,7 +100,8 @@ static orw_status evaluate_policy(orw_finetune_state *state) {
 }
 
 orw_status orw_finetune_evaluate(orw_finetune_state *state) {
-    const bool known = state->round == 0 && state->setup->reference_row;
+    /* An archive needs the samples themselves, whose scores are in the cache. */
+    const bool known = state->round == 0 && state->setup->reference_row && !state->search;
     ORW_CALL(known ? orw_table_append(state->evaluation, state->setup->reference_row) : evaluate_policy(state));
     orw_finetune_clock(state, ORW_PHASE_EVALUATE);
     ORW_CALL(orw_work_write(&state->work));

@@ -1,8 +1,39 @@
-/* round.c - the steps of a round between its samples and its updates: r(x1), and w = F(r). */
+/* round.c - the steps of a round before its updates: x1 ~ q_old, r(x1), and w = F(r). */
 #include <math.h>
 
 #include "adapt.h"
 #include "baseline.h"
+#include "search.h"
+
+/* Where a batch holds the conditions no whole number of times, every round goes on where the last one ended. */
+static orw_status turn_conditions(orw_finetune_state *state) {
+    const orw_conditions *conditions = &state->setup->conditions;
+    const int size = state->batch->plan.batch;
+    if (conditions->count == 0 || size % conditions->count == 0) return ORW_OK;
+    return orw_comm_agree(state->comm, orw_batch_set_conditions(state->batch, conditions,
+                                                                (int)(state->round * size % conditions->count)));
+}
+
+static orw_status draw_batch(orw_finetune_state *state) {
+    const bool cached = !state->behaviour.moved && orw_cache_applies(&state->samples);
+    bool found = false;
+    if (cached) ORW_CALL(orw_cache_load(&state->samples, &found));
+    ORW_CALL(orw_draw_samples(&state->samples, &state->sampler, state->setup->seed,
+                              orw_config_bool(state->setup->place->config, "finetune.clamp")));
+    if (cached && !found) orw_cache_save(&state->samples);
+    return ORW_OK;
+}
+
+orw_status orw_finetune_draw(orw_finetune_state *state) {
+    ORW_CALL(turn_conditions(state));
+    orw_pace_begin(&state->pace, "round", state->round + 1);
+    const orw_field *policy = state->behaviour.moved ? &state->behaviour.field : &state->reference;
+    orw_sample_set_begin(&state->samples, policy, ORW_PURPOSE_DRAW, (int)state->round);
+    ORW_CALL(orw_finetune_resume_samples(state, &state->samples));
+    ORW_CALL(state->search ? orw_search_draw(state) : draw_batch(state));
+    orw_finetune_clock(state, ORW_PHASE_SAMPLE);
+    return ORW_OK;
+}
 
 /* Once for each part: a reward whose network was not found, or whose server has gone, often answers a default. It is no
  * error, since a sparse reward may be constant for a while, and one that has been learnt for good. */
@@ -29,7 +60,8 @@ orw_status orw_finetune_score(orw_finetune_state *state) {
     const orw_status status =
         state->pairs ? orw_relabel_score(state) : orw_score_samples(&state->samples, state->setup->seed);
     if (status != ORW_OK) return orw_finetune_save_on_failure(state, status);
-    warn_of_constants(state);
+    if (state->search) ORW_CALL(orw_comm_agree(state->comm, orw_search_add(state, &state->samples)));
+    if (!state->search || state->round == 0) warn_of_constants(state); /* later batches may be filled with copies */
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;
 }

@@ -7,6 +7,8 @@
 #include <string.h>
 
 #include "finetune.h"
+#include "orw/private/context.h"
+#include "orw/private/score_cache.h"
 
 bool orw_all_finite(const float *x, size_t count) {
     float zero = 0;
@@ -72,6 +74,13 @@ static float worst_of(const orw_batch *scored) {
     return least < most ? below : fminf(least - 1, below);
 }
 
+/* The batches of a budget are small, so one may well fail as a whole. */
+static float worst_of_trial(const orw_sample_set *set) {
+    const orw_score_list *tried = &orw_context_of(set->setup->place->config)->tried;
+    orw_warn("%s: the reward failed on all %d samples", set->pace->stage, set->batch->plan.batch);
+    return worst_of(&(orw_batch){.plan.batch = tried->count, .reward = tried->scores});
+}
+
 static const char *reward_named(const orw_finetune_setup *setup) {
     const orw_config *config = setup->place->config;
     return orw_config_has(config, "reward") ? orw_config_raw(config, "reward") : setup->rewards->part[0].reward->name;
@@ -87,13 +96,15 @@ orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored) {
         ORW_CALL(orw_comm_agree(setup->place->comm,
                                 orw_decode_samples(setup, set->tape, batch->local, batch->x1, &set->images)));
     if (set->decoded) ORW_CALL(orw_pool_gather(set->decoded));
-    ORW_CALL(orw_score_pieces(set, scored->part));
+    const bool cached = orw_score_cache_of(setup->place->config) != NULL;
+    ORW_CALL(cached ? orw_score_cached(set, scored->part) : orw_score_pieces(set, scored->part));
     for (int i = 0; i < count; i++) {
         for (int p = 0; p < parts && broken[i / entries]; p++) scored->part[i * parts + p] = NAN;
         scored->reward[i] = orw_rewards_sum(setup->rewards, scored->part + i * parts);
     }
     if (!orw_counts_as_worst(setup->place->config)) return ORW_OK;
-    const float worst = worst_of(scored);
+    float worst = worst_of(scored);
+    if (isnan(worst) && cached) worst = worst_of_trial(set);
     if (isnan(worst))
         return orw_error(ORW_ERR_NUMERIC,
                          "round %d: none of the %d samples has a score; expected at least one from the reward %s",

@@ -9,6 +9,7 @@
 #include "minibatch.h"
 #include "orw/private/ranks.h"
 #include "orw/private/schedule.h"
+#include "search.h"
 #include "tables.h"
 
 static const orw_column metrics_columns[] = {METRICS(ORW_COLUMN)};
@@ -32,7 +33,8 @@ static orw_status open_work(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     size_t P = orw_network_size(setup->network);
     orw_work *work = &state->work;
-    ORW_CALL(orw_work_open(setup->place, "round", &state->round, state->rounds, work));
+    const int most = orw_budget_calls(setup->place->config) ? INT_MAX : state->rounds;
+    ORW_CALL(orw_work_open(setup->place, "round", &state->round, most, work));
     work->keep = orw_config_has(setup->place->config, "checkpoint.keep") &&
                  orw_config_bool(setup->place->config, "checkpoint.keep");
     ORW_CALL(orw_checkpoint_add_floats(work->checkpoint, "values", state->field.values, P));
@@ -58,7 +60,7 @@ static orw_status open_work(orw_finetune_state *state) {
 /* An end that is none any more, with more rounds, was evaluated out of turn; one that was none before was not evaluated
  * as an end. */
 static void forget_end(orw_finetune_state *state) {
-    const bool in_turn = state->round % orw_config_int(state->setup->place->config, "evaluate.every") == 0;
+    const bool in_turn = state->round % orw_evaluation_interval(state->setup->place->config) == 0;
     if (in_turn && state->round < state->rounds) return;
     if (orw_table_get(state->evaluation, -1, "round") == (double)state->round) state->evaluation->rows--;
 }
@@ -75,6 +77,7 @@ static void tell_of_rate(const orw_finetune_state *state) {
 static orw_status load(orw_finetune_state *state) {
     state->evaluations = -1; /* every checkpoint has them */
     ORW_CALL(orw_work_load(&state->work));
+    ORW_CALL(orw_comm_agree(state->comm, orw_search_restore(state)));
     state->resumes = state->evaluations >= 0;
     if (!state->resumes) state->evaluations = 0, state->in_pieces = 1;
     if (state->sums.updates > 0 && (state->round == state->rounds || state->sums.updates >= state->updates_per_round))
@@ -139,8 +142,9 @@ static orw_status open_rest(orw_finetune_state *state) {
     ORW_CALL(orw_minibatch_create(state, &state->minibatch));
     ORW_CALL(orw_relabel_open(state));
     orw_baseline_open(setup, state->batch, state->side, &state->baseline);
-    state->out = malloc((size_t)plan->per_shard);
-    state->scaled = malloc(2 * (size_t)plan->per_shard * sizeof *state->scaled);
+    const int lesson = state->minibatch ? orw_minibatch_size(state->minibatch) / plan->shards : plan->per_shard;
+    state->out = malloc((size_t)lesson);
+    state->scaled = malloc(2 * (size_t)lesson * sizeof *state->scaled);
     if (!state->out || !state->scaled)
         return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", plan->batch);
     ORW_CALL(orw_engine_create(state->comm, plan, orw_network_size(setup->network), &state->engine));
@@ -159,7 +163,7 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
                                                 .decay = orw_config_real(config, "behaviour.ema"),
                                                 .refresh = orw_config_int(config, "behaviour.refresh"),
                                                 .online = setup->method->online},
-                                  .rounds = orw_config_int(config, "finetune.rounds"),
+                                  .rounds = orw_planned_rounds(config),
                                   .updates_per_round = orw_config_int(config, "finetune.updates_per_round")};
     state->began = state->phase_started = orw_seconds();
     state->pace = orw_pace_of(setup->place);
@@ -175,11 +179,13 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
     orw_warn_of_idle_ranks(state->comm, state->batch->plan.shards, orw_useful_ranks(config, state->batch->D),
                            "the rounds of fine-tuning");
     ORW_CALL(orw_comm_agree(state->comm, open_rest(state)));
+    ORW_CALL(orw_search_open(state));
     return resume(state);
 }
 
 void orw_finetune_close(orw_finetune_state *state) {
     orw_work_close(&state->work);
+    orw_search_destroy(&state->search);
     orw_engine_destroy(&state->engine);
     orw_sample_set_close(&state->samples);
     orw_batch_destroy(&state->pairs);

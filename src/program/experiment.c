@@ -5,6 +5,7 @@
 
 #include "frame.h"
 #include "samples.h"
+#include "scores.h"
 
 /* ---------------------------------------------------------------- models ---------------------------------------- */
 
@@ -87,6 +88,7 @@ static orw_status check_rewards(orw_experiment *self) {
     const orw_space space = orw_experiment_space(self);
     if (space.kind->trial) /* a driver may have loaded the data by itself */
         ORW_CALL(orw_comm_agree(self->program->comm, orw_space_prepare_rewards(&space, host->config)));
+    ORW_CALL(orw_comm_agree(self->program->comm, orw_scores_open(self)));
     return orw_program_check_rewards(self->program, host);
 }
 
@@ -122,7 +124,7 @@ static orw_status make_measures(orw_experiment *self) {
     if (self->judge_section) ORW_CALL(make_model(self, self->judge_section, &self->judge));
     ORW_CALL(orw_comm_agree(self->program->comm, open_observer(self)));
     frame_runs(self);
-    return ORW_OK;
+    return orw_scores_share(self);
 }
 
 /* ---------------------------------------------------------------- runs ------------------------------------------ */
@@ -153,6 +155,7 @@ static void clear(orw_experiment *self) {
     orw_metrics_destroy(&self->metrics);
     orw_rewards_clear(&self->rewards);
     clear_models(self);
+    orw_scores_close(self);
     orw_space_release_rewards(self->program->config);
     orw_images_clear(&self->images);
 }

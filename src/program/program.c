@@ -43,7 +43,7 @@ static const struct flag {
      "what was interrupted may go on with other settings; the files' provenance says which"},
     {"--extend", "", "", AT(program.extend),
      "complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep has\n"
-     "                    left; the shorter ones stay beside them"},
+     "                    left, or to more finetune.calls; the shorter ones stay beside them"},
     {"--strict", "", "", AT(program.strict), "refuse to keep, or to go on with, what was made by other code"},
     {"--shared", "", "", AT(program.shared),
      "others that say so too may work in DIR at the same time, each on runs of its own"},

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "frame.h"
+#include "orw/private/budget.h"
 
 /* ---------------------------------------------------------------- stages ---------------------------------------- */
 
@@ -63,6 +64,7 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
                                 const orw_config *config, const orw_dictionary *about, orw_place *place) {
     static const char *const columns[] = {"reward", "evaluate.rewards", "evaluate.metrics", NULL};
     const bool extend = program->extend && strcmp(stages, ORW_STAGES_OF_RUN) == 0;
+    const char *length = orw_budget_calls(config) ? "finetune.calls" : "finetune.rounds";
     char *directory = NULL;
     *place = (orw_place){.comm = program->comm,
                          .config = config,
@@ -70,7 +72,7 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
                          .only_looks = program->only_looks,
                          .foresees = program->looks_ahead,
                          .allow_change = program->allow_change,
-                         .extend = extend ? "finetune.rounds" : NULL,
+                         .extend = extend ? length : NULL,
                          .columns = columns,
                          .claim = orw_program_claim,
                          .other_code = note_other_code,

@@ -9,6 +9,7 @@
 #include <sys/stat.h>
 
 #include "orw/private/context.h"
+#include "orw/private/score_cache.h"
 
 enum { MOST_FILES = 96, LONGEST_CAPTION = 1024 };
 enum { TRIED = 2 }; /* images at first: one number for all of them is not enough */
@@ -119,14 +120,27 @@ orw_status orw_rewards_name_columns(int count, const char *const *names) {
     return set ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for the names of %d columns", count);
 }
 
+/* On a budget, a trial's calls are kept and counted like any others. */
+static orw_status score_trial(const orw_reward *reward, const orw_reward_host *host, const char *argument,
+                              const orw_scored *samples, float *scores) {
+    orw_score_cache *cache = orw_score_cache_of(host->config);
+    if (!cache) return reward->score(reward, NULL, samples, scores);
+    orw_score_list *tried = &orw_context_of(host->config)->tried;
+    if (tried->count < samples->first + samples->count) tried->count = (int)samples->first + samples->count;
+    return orw_score_cache_score(cache, orw_score_cache_key(cache, reward, argument), reward, NULL, samples, scores);
+}
+
 /* After the first samples have failed: further ones of D numbers, evenly spread, until one gets a score. */
-static orw_status find_scored_sample(const orw_reward *reward, orw_trial trial, size_t D, const int *conditions) {
+static orw_status find_scored_sample(const orw_reward *reward, const orw_reward_host *host, const char *argument,
+                                     size_t D, const int *conditions) {
     enum { MOST = 64 };
+    const orw_trial trial = trial_of(host);
     const int count = trial.count < MOST ? trial.count : MOST;
     for (int i = TRIED; i < count; i++) {
         const size_t index = (size_t)i * (size_t)trial.count / (size_t)count;
         float score = NAN;
-        ORW_CALL(reward->score(reward, NULL, &(orw_scored){1, i, trial.samples + index * D, conditions}, &score));
+        ORW_CALL(
+            score_trial(reward, host, argument, &(orw_scored){1, i, trial.samples + index * D, conditions}, &score));
         if (isfinite(score)) return ORW_OK;
     }
     return orw_error(ORW_ERR_INPUT,
@@ -148,9 +162,11 @@ orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, c
     if (status == ORW_OK) status = made.open(&made, host, argument);
     /* Only python: can tell a rejected sample from a mistake. */
     const bool tries = !orw_trial_may_fail(host) || strcmp(kind->name, "python") == 0;
-    if (status == ORW_OK && tries) status = made.score(&made, NULL, &samples, score);
+    if (status == ORW_OK && tries) status = score_trial(&made, host, argument, &samples, score);
     if (status == ORW_OK && trial.must_score && !isfinite(score[0]) && !isfinite(score[1]))
-        status = find_scored_sample(&made, trial, D, samples.conditions);
+        status = find_scored_sample(&made, host, argument, D, samples.conditions);
+    /* The cause may lie outside the reward's files, so the next trial must not find these failures. */
+    if (status != ORW_OK && orw_score_cache_of(host->config)) orw_score_cache_discard(orw_score_cache_of(host->config));
     made.close(&made);
     free(conditions);
     free(grey);

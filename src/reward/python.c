@@ -28,7 +28,7 @@ _Static_assert(5 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's argume
 
 /* The texts of the words behind the interpreter's. */
 typedef struct arguments {
-    char start[160], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[32];
+    char start[160], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[48];
     char listed[][ORW_PATH]; /* the preamble follows them */
 } arguments;
 
@@ -106,8 +106,8 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
              "import sys; sys.path[:] = filter(None, sys.path); "
              "exec(compile(sys.stdin.buffer.read(%zu), 'orw.adapter', 'exec'))",
              sizeof adapter - 1);
-    snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
-             quiet ? "quiet" : "", *columns ? "columns" : "");
+    snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
+             quiet ? "quiet" : "", *columns ? "columns" : "", context && context->score_cache ? "budget" : "");
     char **word = me->words, *more[] = {"-c", own->start, (char *)file, own->function, own->flags};
     while (*word) word++;
     for (size_t w = 0; w < sizeof more / sizeof *more; w++) *word++ = more[w];

@@ -131,6 +131,18 @@ static orw_status show(const orw_space *space, const orw_space_output *output) {
     return orw_sheet_write(&sheet, output->path, output->decimal_comma);
 }
 
+static orw_status write_scored(const orw_space *space, const char *path, int count, const float *samples,
+                               const float *rewards) {
+    const char *const name = "reward";
+    const orw_sheet sheet = {.columns = columns_of(space),
+                             .count = count,
+                             .rows = samples,
+                             .extras = 1,
+                             .extra_names = &name,
+                             .extra = &rewards};
+    return orw_sheet_write(&sheet, path, false);
+}
+
 const orw_space_kind orw_space_rows = {.name = "rows of a table",
                                        .noun = "row",
                                        .source = "table",
@@ -153,4 +165,5 @@ const orw_space_kind orw_space_rows = {.name = "rows of a table",
                                        .write = write_rows,
                                        .read = read_rows,
                                        .check_output = check_output,
-                                       .show = show};
+                                       .show = show,
+                                       .write_scored = write_scored};

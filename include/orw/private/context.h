@@ -3,6 +3,8 @@
 #ifndef ORW_PRIVATE_CONTEXT_H
 #define ORW_PRIVATE_CONTEXT_H
 
+#include <stdlib.h>
+
 #include "orw/base.h"
 
 /* What a pass through a driver does. Only the first one writes results. */
@@ -20,6 +22,18 @@ typedef struct orw_trial {
     bool must_score; /* a reward that scores none of them is refused */
 } orw_trial;
 
+/* Samples with a score each. It owns both arrays. */
+typedef struct orw_score_list {
+    int count;
+    float *samples, *scores;
+} orw_score_list;
+
+static inline void orw_score_list_clear(orw_score_list *list) {
+    free(list->samples);
+    free(list->scores);
+    *list = (orw_score_list){0};
+}
+
 typedef struct orw_context {
     orw_mode mode;                   /* set by orw_program_set_mode */
     const orw_config *common;        /* the configuration without the keys that groups set */
@@ -27,6 +41,10 @@ typedef struct orw_context {
     struct orw_estimator *estimator; /* in ORW_MODE_ESTIMATE */
     orw_trial trial;                 /* these two are set by orw_space_prepare_rewards */
     char *columns;                   /* the text of the samples' orw_columns; NULL: they have none */
+    /* For a budget of reward calls (src/program/scores.c). */
+    struct orw_score_cache *score_cache; /* NULL: there is no budget */
+    orw_score_list given;                /* distinct samples that came with scores; set when the data are loaded */
+    orw_score_list tried;                /* the first samples of `trial`, as far as a reward was tried on them */
 } orw_context;
 
 /* The context is borrowed, and must outlive the use of all configurations that share it. */

@@ -53,7 +53,8 @@ orw_status orw_draft_read_array(orw_table_draft *draft, bool hdf5, const char *i
         ORW_CALL(orw_draft_add_row(draft));
         for (int c = 0; c < draft->width; c++) {
             const double value = element(&m, (size_t)i, (size_t)c);
-            if (draft->place[c] >= 0 && !orw_draft_put(draft, i, draft->place[c], value))
+            const bool taken = draft->place[c] >= 0 || (draft->place[c] == ORW_SCORE && !isnan(value));
+            if (taken && !orw_draft_put(draft, i, draft->place[c], value))
                 return refuse(draft, i, c, value, "a finite number of float32");
         }
     }

@@ -18,6 +18,7 @@ void orw_draft_clear(orw_table_draft *draft) {
     free(draft->names);
     free(draft->place);
     free(draft->least);
+    free(draft->scores);
     orw_dataset_destroy(&set);
 }
 
@@ -124,6 +125,7 @@ static orw_status choose(orw_table_draft *draft) {
         orw_config_words(config, key, i < listed ? i : i - listed, word, sizeof word);
         ORW_CALL(assign(draft, key, word, i < listed ? i : ORW_LEFT_OUT));
     }
+    if (draft->score_column) ORW_CALL(assign(draft, "data.scores", draft->score_column, ORW_SCORE));
     if (*orw_config_text(config, "data.class"))
         ORW_CALL(assign(draft, "data.class", orw_config_text(config, "data.class"), ORW_CLASS));
     int holder[ORW_ROW_CELLS] = {0}; /* of each place, from 1 */
@@ -190,13 +192,20 @@ orw_status orw_draft_add_row(orw_table_draft *draft) {
         float *rows = reallocarray(table->rows, (size_t)draft->capacity, row);
         if (!rows) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d rows", draft->path, draft->capacity);
         table->rows = rows;
+        float *scores = reallocarray(draft->scores, (size_t)draft->capacity, sizeof *scores);
+        if (!scores) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d rows", draft->path, draft->capacity);
+        draft->scores = scores;
     }
-    table->set.count++;
+    draft->scores[table->set.count++] = NAN;
     return ORW_OK;
 }
 
 bool orw_draft_put(orw_table_draft *draft, int row, int place, double value) {
     if (!(fabs(value) <= FLT_MAX)) return false;
+    if (place == ORW_SCORE) {
+        draft->scores[row] = (float)value;
+        return true;
+    }
     draft->table->rows[(size_t)row * (size_t)draft->table->set.channels + (size_t)place] = (float)value + 0.0f; /* -0 */
     if (value < draft->least[place]) draft->least[place] = value;
     if (value > draft->most[place]) draft->most[place] = value;

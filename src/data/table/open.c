@@ -20,6 +20,10 @@ const orw_option orw_tabular_options[] = {
      STAGE},
     {"data.decimal", ORW_CHOICE, "", "auto", 0, 0, "auto|point|comma",
      "of a table: its decimal mark; auto: as its numbers show", STAGE},
+    {"data.scores", ORW_TEXT, "", "", 0, 0, NULL,
+     "of a table: a column of results that the reward would give, which a run with finetune.calls starts from; cells "
+     "may be empty",
+     STAGE},
     {.key = NULL}};
 
 bool orw_tabular_is_named(const char *name) {
@@ -29,7 +33,8 @@ bool orw_tabular_is_named(const char *name) {
 
 static orw_status refuse_changed(const orw_config *config, const orw_option *options, const char *why) {
     for (; options->key; options++)
-        if (orw_config_has(config, options->key) && strcmp(orw_config_raw(config, options->key), options->preset) != 0)
+        if (orw_config_option(config, options->key) == options &&
+            strcmp(orw_config_raw(config, options->key), options->preset) != 0)
             return orw_error(ORW_ERR_INPUT, "%s: found %s, but %s", options->key, orw_config_raw(config, options->key),
                              why);
     return ORW_OK;
@@ -64,10 +69,21 @@ static orw_status read_file(orw_table_draft *draft, const char *inside) {
     return orw_draft_read_text(draft);
 }
 
-static orw_status open_as(const char *name, const orw_config *config, const orw_columns *known, orw_dataset **dataset) {
+/* A program of the user's may have its own key of this name. */
+static const char *score_column(const orw_config *config) {
+    for (const orw_option *option = orw_tabular_options; option->key; option++)
+        if (option == orw_config_option(config, "data.scores") && *orw_config_text(config, option->key))
+            return orw_config_text(config, option->key);
+    return NULL;
+}
+
+/* `scored` may be NULL. */
+static orw_status open_as(const char *name, const orw_config *config, const orw_columns *known, orw_dataset **dataset,
+                          orw_score_list *scored) {
     char path[PATH_MAX];
     const char *rest = "", *inside = NULL;
-    ORW_LOCAL(orw_draft_clear) orw_table_draft draft = {.path = path, .config = config};
+    ORW_LOCAL(orw_draft_clear)
+    orw_table_draft draft = {.path = path, .config = config, .score_column = score_column(config)};
     if (known && orw_columns_are_typed(known)) draft.known = known;
     *dataset = NULL;
     if (!orw_dataset_is(name, "table", &rest) || !*rest)
@@ -86,13 +102,14 @@ static orw_status open_as(const char *name, const orw_config *config, const orw_
         ORW_CALL(orw_draft_apply_types(&draft));
     else
         orw_draft_warn(&draft);
+    if (scored && draft.score_column) ORW_CALL(orw_draft_list_scores(&draft, scored));
     *dataset = &draft.table->set;
     draft.table = NULL;
     return ORW_OK;
 }
 
 orw_status orw_tabular_open(const char *name, const orw_config *config, orw_dataset **dataset) {
-    return open_as(name, config, NULL, dataset);
+    return open_as(name, config, NULL, dataset, NULL);
 }
 
 /* ---------------------------------------------------------------- in an experiment ------------------------------ */
@@ -133,7 +150,8 @@ static orw_status check_learnable(const orw_dataset *set) {
 static orw_status split(const orw_config *config, orw_images *parts) {
     const char *test = orw_config_text(config, "data.test");
     if (*test) {
-        ORW_CALL(orw_blame("data.test", open_as(test, config, orw_tabular_of(parts->train)->columns, &parts->test)));
+        ORW_CALL(
+            orw_blame("data.test", open_as(test, config, orw_tabular_of(parts->train)->columns, &parts->test, NULL)));
         return take_columns(parts->test, orw_tabular_of(parts->train)->columns, "data.set", false);
     }
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *all = parts->train;
@@ -142,9 +160,11 @@ static orw_status split(const orw_config *config, orw_images *parts) {
 
 orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of, orw_dictionary *about,
                             orw_images *parts) {
+    orw_context *context = orw_context_of(config);
     *parts = (orw_images){0};
     if (known) ORW_CALL(orw_types_check_settings(config, known, of));
-    ORW_CALL(open_as(orw_config_text(config, "data.set"), config, known, &parts->train));
+    ORW_CALL(
+        open_as(orw_config_text(config, "data.set"), config, known, &parts->train, context ? &context->given : NULL));
     ORW_CALL(check_learnable(parts->train));
     if (known) ORW_CALL(take_columns(parts->train, known, of, true));
     orw_dataset_tell(parts->train);

@@ -64,7 +64,8 @@ static orw_status handle_item(orw_table_draft *draft, const char *key, char *ite
     const char *origin = ORW_FORMAT("%s: column '%s'", key, draft->names[column]);
     if (draft->place[column] < 0)
         return orw_error(ORW_ERR_INPUT, "%s: is %s, expected a column that is sampled", origin,
-                         draft->place[column] == ORW_CLASS ? "data.class" : "left out by data.drop or data.columns");
+                         draft->place[column] == ORW_CLASS ? "data.class"
+                                                           : "left out by data.drop, data.columns or data.scores");
     return orw_blame(origin, handle(&draft->typed[draft->place[column]], relation, orw_text_trim(equals + 1)));
 }
 

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "../sets.h"
+#include "orw/private/context.h"
 #include "orw/textfile.h"
 #include "type.h"
 
@@ -101,14 +102,14 @@ typedef struct orw_typed_column {
     orw_constraint constraint;
 } orw_typed_column;
 
-enum { ORW_LEFT_OUT = -1, ORW_CLASS = -2 };
+enum { ORW_LEFT_OUT = -1, ORW_CLASS = -2, ORW_SCORE = -3 };
 typedef struct orw_table_draft {
     const char *path;
     const orw_config *config;
     orw_tabular *table;
     int width;            /* columns of the file */
     char **names;         /* [width]; "": it has none, and is left out */
-    int *place;           /* [width]: among the table's columns, or one of the two above */
+    int *place;           /* [width]: among the table's columns, or one of the three above */
     int class_at;         /* among the file's; -1: none */
     int capacity;         /* rows */
     double *least, *most; /* [columns], before they are rounded to float32 */
@@ -116,6 +117,8 @@ typedef struct orw_table_draft {
     orw_decimal mark;         /* once a text has been read */
     const orw_columns *known; /* typed columns that the table is read as; may be NULL */
     orw_typed_column *typed;  /* by place, with room for `width`; NULL: the columns have no types */
+    const char *score_column; /* NULL: none */
+    float *scores;            /* [rows]; NaN: a row has none */
 } orw_table_draft;
 void orw_draft_clear(orw_table_draft *draft);
 /* The file's columns, of which the keys choose. `names` NULL: x0, x1, ..; `filled` (may be NULL) then says which
@@ -129,6 +132,11 @@ bool orw_draft_put(orw_table_draft *draft, int row, int place, double value);
 /* Standardisation and digest, once rows and labels are there. */
 orw_status orw_draft_finish(orw_table_draft *draft);
 void orw_draft_warn(const orw_table_draft *draft); /* then: of columns that count rows, or that float32 blurs */
+
+/* ---- scores.c */
+
+/* Replaces the list by the rows that have a score. Equal rows come once, with their mean. */
+orw_status orw_draft_list_scores(const orw_table_draft *draft, orw_score_list *list);
 
 /* ---- summary.c */
 

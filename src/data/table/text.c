@@ -62,7 +62,9 @@ static orw_status refuse_text(const reading *r, int column, const char *cell) {
         return refuse_cell(r, line, column, cell,
                            ORW_FORMAT("a decimal %s, as %s", r->mark == ORW_COMMA ? "comma" : "point",
                                       r->decided ? ORW_FORMAT("in line %d", r->decided) : "data.decimal says"));
-    if (!r->layout.quantities[column])
+    if (r->draft->place[column] == ORW_SCORE)
+        hint = " or an empty cell (data.scores)";
+    else if (!r->layout.quantities[column])
         hint = *cell ? "; data.drop leaves a column out, data.class takes it for classes, data.types for categories"
                      : "; data.drop leaves a column out";
     else if (*cell && r->draft->table->set.count == 1 && r->layout.header == 0)
@@ -233,6 +235,7 @@ static orw_status take_row(reading *r) {
     for (int c = 0; c < draft->width; c++) {
         char *cell = c < r->row.count ? r->row.cells[c] : none;
         index = index && !*draft->names[c];
+        if (draft->place[c] == ORW_SCORE && (!*cell || orw_is_choice("NA|N/A|n/a|#N/A|NaN|nan|-", cell))) continue;
         if (draft->place[c] < 0) orw_summary_note(draft, cell, r->row.line, draft->place[c] == ORW_CLASS);
         ORW_CALL(draft->place[c] == ORW_CLASS      ? take_class(r, c, cell)
                  : draft->place[c] == ORW_LEFT_OUT ? check_left_out(r, c, cell, index)

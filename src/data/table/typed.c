@@ -19,6 +19,12 @@ static void set_column(orw_tabular *table, int c, const float *x) {
     for (int i = 0; i < table->set.count; i++) *cell_at(table, i, c) = x[i];
 }
 
+/* Before set_column: a row that changes is another design, whose score is not known. */
+static void forget_changed_scores(orw_table_draft *draft, int c, const float *x) {
+    for (int i = 0; i < draft->table->set.count; i++)
+        if (*cell_at(draft->table, i, c) != x[i]) draft->scores[i] = NAN;
+}
+
 static int compare_floats(const void *a, const void *b) {
     return (*(const float *)a > *(const float *)b) - (*(const float *)a < *(const float *)b);
 }
@@ -31,6 +37,7 @@ static orw_status find_type(orw_table_draft *draft, int c, float *x) {
     get_column(draft->table, c, x);
     if (column->codes) ORW_CALL(orw_category_finish(draft, column, x));
     for (int i = 0; i < rows && type->kind == ORW_COLUMN_INTEGER; i++) x[i] = roundf(x[i]) + 0.0f;
+    if (!column->codes) forget_changed_scores(draft, c, x);
     set_column(draft->table, c, x);
     if (column->inherited || type->kind == ORW_COLUMN_ID) return ORW_OK;
     float *sorted = memcpy(x + rows, x, (size_t)rows * sizeof *x);
@@ -53,7 +60,7 @@ static orw_status find_type(orw_table_draft *draft, int c, float *x) {
 /* ---------------------------------------------------------------- constraints ----------------------------------- */
 
 /* The rows that meet a constraint show which values of the other columns go with it, if there are enough of them. */
-static void select_rows(orw_tabular *table, int c, const orw_column_type *type) {
+static void select_rows(orw_tabular *table, float *scores, int c, const orw_column_type *type) {
     enum { ENOUGH = 50 };
     int allowed = 0, kept = 0;
     for (int i = 0; i < table->set.count; i++) allowed += orw_column_allows(type, *cell_at(table, i, c));
@@ -61,6 +68,7 @@ static void select_rows(orw_tabular *table, int c, const orw_column_type *type) 
     for (int i = 0; i < table->set.count; i++) {
         if (!orw_column_allows(type, *cell_at(table, i, c))) continue;
         if (table->set.labels) table->set.labels[kept] = table->set.labels[i];
+        scores[kept] = scores[i];
         memmove(cell_at(table, kept++, 0), cell_at(table, i, 0), (size_t)table->set.channels * sizeof *table->rows);
     }
     table->set.count = kept;
@@ -107,6 +115,7 @@ static bool add_column(orw_table_draft *draft, int c, float *x, json_t *json) {
         return json_object_set_new(json_object_get(json, "omitted"), column->name, json_true()) == 0;
     get_column(draft->table, c, x);
     if (column->type.constrained) enforce(&column->type, c, rows, x);
+    forget_changed_scores(draft, c, x);
     set_column(draft->table, c, x);
     orw_column_fit(&column->type, rows, x, &mean, &scale);
     if (scale == 0 && plain->scale[c] == 0 && (float)plain->mean[c] == x[0]) mean = plain->mean[c]; /* all its digits */
@@ -143,7 +152,7 @@ orw_status orw_draft_apply_types(orw_table_draft *draft) {
     ORW_CALL(orw_draft_constrain(draft));
     orw_draft_warn(draft);
     for (int c = 0; c < table->set.channels; c++)
-        if (draft->typed[c].type.constrained) select_rows(table, c, &draft->typed[c].type);
+        if (draft->typed[c].type.constrained) select_rows(table, draft->scores, c, &draft->typed[c].type);
     ORW_CALL(replace_columns(draft, x));
     if (table->set.count < rows)
         orw_log("data: %s: data.fix selects %d of %d rows", table->set.name, table->set.count, rows);

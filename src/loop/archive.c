@@ -1,0 +1,80 @@
+/* archive.c - scored samples, their ranking, and draws from them. */
+#include "archive.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+void orw_archive_clear(orw_archive *archive) {
+    free(archive->samples);
+    free(archive->x);
+    free(archive->reward);
+    free(archive->order);
+    *archive = (orw_archive){0};
+}
+
+bool orw_archive_has(const orw_archive *archive, const float *sample) {
+    for (size_t i = 0; i < (size_t)archive->count; i++)
+        if (memcmp(archive->samples + i * archive->size, sample, archive->size * sizeof *sample) == 0) return true;
+    return false;
+}
+
+static bool resize(float **array, size_t count) {
+    float *larger = reallocarray(*array, count, sizeof *larger);
+    if (larger) *array = larger;
+    return larger != NULL;
+}
+
+static orw_status grow(orw_archive *self) {
+    const size_t capacity = 2 * (size_t)self->capacity + 64;
+    int *order = reallocarray(self->order, capacity, sizeof *order);
+    if (order) self->order = order;
+    if (!order || !resize(&self->samples, capacity * self->size) || !resize(&self->x, capacity * self->D) ||
+        !resize(&self->reward, capacity))
+        return orw_error(ORW_ERR_SYSTEM, "no memory for an archive of %zu samples", capacity);
+    self->capacity = (int)capacity;
+    return ORW_OK;
+}
+
+orw_status orw_archive_add(orw_archive *archive, const float *sample, const float *x, float reward) {
+    if (archive->count == archive->capacity) ORW_CALL(grow(archive));
+    const size_t i = (size_t)archive->count++;
+    memcpy(archive->samples + i * archive->size, sample, archive->size * sizeof *sample);
+    memcpy(archive->x + i * archive->D, x, archive->D * sizeof *x);
+    archive->reward[i] = isfinite(reward) ? reward : -INFINITY;
+    archive->order[i] = (int)i;
+    return ORW_OK;
+}
+
+static int compare_rewards(const void *a, const void *b, void *rewards) {
+    const int i = *(const int *)a, j = *(const int *)b;
+    const float *reward = rewards;
+    return reward[i] == reward[j] ? i - j : reward[i] > reward[j] ? -1 : 1;
+}
+
+void orw_archive_sort(orw_archive *archive) {
+    if (archive->count == 0) return;
+    qsort_r(archive->order, (size_t)archive->count, sizeof *archive->order, compare_rewards, archive->reward);
+}
+
+int orw_archive_scored(const orw_archive *archive) {
+    int count = 0;
+    for (int i = 0; i < archive->count; i++) count += archive->reward[i] > -INFINITY;
+    return count;
+}
+
+void orw_archive_draw(const orw_archive *archive, double scale, double offset, int count, int *chosen) {
+    const int scored = (int)fmax(orw_archive_scored(archive), 1), *order = archive->order;
+    int first = 0, end = 0;   /* the ranks of one reward, */
+    double low = 0, high = 0; /* and the cumulative weight before and after them */
+    for (int k = 0; k < count; k++) {
+        const double u = (k + offset) / count;
+        while (u >= high && end < scored) {
+            first = end;
+            while (end < scored && archive->reward[order[end]] == archive->reward[order[first]]) end++;
+            low = high;
+            high = expm1(-end / scale) / expm1(-scored / scale);
+        }
+        chosen[k] = order[(int)fmin(first + (u - low) / (high - low) * (end - first), end - 1)];
+    }
+}

@@ -1,0 +1,170 @@
+/* score_cache.c - scores in a search tree, and in text files. A line has a checksum of its rest, a digest of reward and
+ * sample, the score, and the sample's numbers, which are there for people. */
+#include "orw/private/score_cache.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <inttypes.h>
+#include <math.h>
+#include <search.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/random.h>
+#include <unistd.h>
+
+#include "expression.h"
+#include "orw/local.h"
+#include "orw/private/context.h"
+
+typedef struct {
+    uint64_t digest;
+    float score;
+} entry;
+
+struct orw_score_cache {
+    char folder[ORW_FORMATTED], file[ORW_FORMATTED];
+    size_t size;
+    uint64_t seed; /* of digests: what all rewards depend on */
+    orw_reward_term terms[2 * ORW_MOST_REWARDS];
+    void *tree;
+};
+
+static uint64_t add_text(uint64_t digest, const char *text) {
+    return text ? orw_digest(text, strlen(text), digest) : digest;
+}
+
+orw_status orw_score_cache_create(const char *folder, const orw_config *config, size_t size, orw_score_cache **cache) {
+    ORW_LOCAL(orw_free) orw_score_cache *self = calloc(1, sizeof *self);
+    const orw_context *context = orw_context_of(config);
+    uint64_t name;
+    int count;
+    if (!self || getentropy(&name, sizeof name) != 0)
+        return orw_error(ORW_ERR_SYSTEM, "%s: cannot keep scores: %s", folder, strerror(errno));
+    orw_format(self->folder, "%s", folder);
+    orw_format(self->file, "%s/%016" PRIx64 ".tsv", folder, name);
+    self->size = size;
+    self->seed = add_text(add_text(0, orw_config_raw(config, "python.interpreter")), context ? context->columns : NULL);
+    ORW_CALL(orw_reward_cut("reward", orw_config_text(config, "reward"), false, self->terms, &count));
+    if (count > 1 && context && context->given.count)
+        return orw_error(ORW_ERR_INPUT, "data.scores: found a sum of %d rewards, expected the one that gave the scores",
+                         count);
+    ORW_CALL(orw_reward_cut("evaluate.rewards", orw_config_text(config, "evaluate.rewards"), true, self->terms + count,
+                            &count));
+    *cache = self;
+    self = NULL;
+    return ORW_OK;
+}
+
+void orw_score_cache_destroy(orw_score_cache **cache) {
+    if (!*cache) return;
+    tdestroy((*cache)->tree, free);
+    free(*cache);
+    *cache = NULL;
+}
+
+orw_score_cache *orw_score_cache_of(const orw_config *config) {
+    const orw_context *context = orw_context_of(config);
+    return context ? context->score_cache : NULL;
+}
+
+uint64_t orw_score_cache_key(const orw_score_cache *cache, const orw_reward *reward, const char *argument) {
+    return add_text(add_text(add_text(cache->seed, reward->name), reward->identity), argument);
+}
+
+uint64_t orw_score_cache_part_key(const orw_score_cache *cache, const orw_rewards *rewards, int part) {
+    return orw_score_cache_key(cache, rewards->part[part].reward, cache->terms[part].argument);
+}
+
+/* ---------------------------------------------------------------- in memory ------------------------------------- */
+
+static int compare_entries(const void *a, const void *b) {
+    const entry *one = a, *other = b;
+    return (one->digest > other->digest) - (one->digest < other->digest);
+}
+
+static orw_status insert(orw_score_cache *self, entry added) {
+    entry *copy = malloc(sizeof *copy);
+    if (copy) *copy = added;
+    entry **node = copy ? tsearch(copy, &self->tree, compare_entries) : NULL;
+    if (node) **node = added;
+    if (!node || *node != copy) free(copy);
+    return node ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a score");
+}
+
+static entry entry_of(const orw_score_cache *self, uint64_t key, const float *sample, float score) {
+    return (entry){orw_digest(sample, self->size * sizeof *sample, key), score};
+}
+
+orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, float score) {
+    return insert(cache, entry_of(cache, key, sample, score));
+}
+
+/* ---------------------------------------------------------------- files ----------------------------------------- */
+
+static orw_status load_file(orw_score_cache *self, const char *path) {
+    ORW_LOCAL(orw_free) char *line = NULL;
+    size_t capacity = 0;
+    orw_status status = ORW_OK;
+    FILE *file = orw_open_plain(path);
+    if (!file) return ORW_ERR_INPUT;
+    while (status == ORW_OK && getline(&line, &capacity, file) > 0) {
+        char *rest;
+        const uint64_t checksum = strtoull(line, &rest, 16);
+        if (checksum != add_text(0, rest)) continue;
+        const uint64_t digest = strtoull(rest, &rest, 16);
+        status = insert(self, (entry){digest, strtof(rest, NULL)});
+    }
+    if (ferror(file)) status = orw_error(ORW_ERR_SYSTEM, "%s: cannot be read: %s", path, strerror(errno));
+    fclose(file);
+    return status;
+}
+
+orw_status orw_score_cache_load(orw_score_cache *cache) {
+    orw_status status = ORW_OK;
+    DIR *folder = opendir(cache->folder);
+    if (!folder && errno == ENOENT) return ORW_OK;
+    if (!folder) return orw_error(ORW_ERR_INPUT, "%s: %s, expected a folder of scores", cache->folder, strerror(errno));
+    for (const struct dirent *file; status == ORW_OK && (file = readdir(folder));)
+        if (*file->d_name != '.') status = load_file(cache, ORW_FORMAT("%s/%s", cache->folder, file->d_name));
+    closedir(folder);
+    return status;
+}
+
+void orw_score_cache_discard(orw_score_cache *cache) {
+    unlink(cache->file);
+    rmdir(cache->folder);
+}
+
+static orw_status append(const orw_score_cache *self, entry added, const float *sample, bool durable) {
+    enum { FIELD = 24 }; /* characters */
+    ORW_LOCAL(orw_free) char *text = malloc((self->size + 3) * FIELD);
+    if (!text) return orw_error(ORW_ERR_SYSTEM, "no memory for a score");
+    char *end = text + snprintf(text, FIELD, "\t%016" PRIx64, added.digest);
+    end += snprintf(end, FIELD, "\t%.9g", (double)added.score);
+    for (size_t k = 0; k < self->size; k++) end += snprintf(end, FIELD, "\t%.9g", (double)sample[k]);
+    snprintf(end, FIELD, "\n");
+    ORW_CALL(orw_make_directories(self->folder));
+    FILE *file = fopen(self->file, "ae");
+    const bool written = file && fprintf(file, "%016" PRIx64 "%s", add_text(0, text), text) > 0 && fflush(file) == 0 &&
+                         (!durable || fsync(fileno(file)) == 0);
+    if (file && fclose(file) == 0 && written) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "%s: cannot be written: %s", self->file, strerror(errno));
+}
+
+orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw_reward *reward, orw_tape *tape,
+                                 const orw_scored *samples, float *scores) {
+    const double slow = 0.1; /* seconds of a call that is worth waiting for the disk */
+    for (int i = 0; i < samples->count; i++) {
+        const orw_scored one = {1, samples->first + i, samples->x + (size_t)i * cache->size, NULL};
+        entry wanted = entry_of(cache, key, one.x, NAN);
+        entry *const *known = tfind(&wanted, &cache->tree, compare_entries);
+        if (!known) {
+            const double began = orw_seconds();
+            ORW_CALL(orw_reward_score(reward, tape, &one, &wanted.score));
+            ORW_CALL(append(cache, wanted, one.x, orw_seconds() - began > slow));
+            ORW_CALL(insert(cache, wanted));
+        }
+        scores[i] = known ? (*known)->score : wanted.score;
+    }
+    return ORW_OK;
+}

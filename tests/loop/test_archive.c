@@ -1,0 +1,51 @@
+/* test_archive.c - replay draws by rank, and screening chooses good candidates that lie apart. */
+#include <math.h>
+
+#include "../../src/loop/screen.h"
+#include "../tap.h"
+#include "orw/local.h"
+
+/* Sample i lies at x = i. */
+static orw_archive on_a_line(int count, const float *reward) {
+    orw_archive archive = {.size = 1, .D = 1};
+    for (int i = 0; i < count; i++) orw_archive_add(&archive, &(float){(float)i}, &(float){(float)i}, reward[i]);
+    orw_archive_sort(&archive);
+    return archive;
+}
+
+static void test_replay(void) {
+    enum { DRAWS = 1500 };
+    ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(6, (float[]){2, NAN, 7, -1e12f, 2, INFINITY});
+    int chosen[DRAWS], times[6] = {0};
+    orw_archive_draw(&archive, 1 / log(2), 0.5, DRAWS, chosen);
+    for (int k = 0; k < DRAWS; k++) times[chosen[k]]++;
+    ok(times[2] == 800 && times[3] == 100, "weights fall exponentially with the rank");
+    ok(times[0] == 300 && times[4] == 300, "ties share their weight");
+    ok(times[1] == 0 && times[5] == 0, "failures are never drawn");
+}
+
+static void test_prediction(void) {
+    ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(2, (float[]){NAN, -5});
+    double predicted[3];
+    const double k1 = (1 + sqrt(3)) * exp(-sqrt(3)), k2 = (1 + 2 * sqrt(3)) * exp(-2 * sqrt(3));
+    orw_screen_predict(&archive, 3, (float[]){2, 0.5f, 0}, predicted);
+    ok(fabs(predicted[0] - (k1 - k2) / (1.02 - k1)) < 1e-9, "two samples give the closed form");
+    ok(fabs(predicted[1]) < 1e-9 && predicted[2] < 0, "a failure ranks last");
+}
+
+static void test_choice(void) {
+    ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(1, (float[]){0});
+    const float x[] = {0, 0.1f, 3, 3, 3.5f, 6};
+    const double predicted[] = {9, 8, 7, 7, 6, 5};
+    int chosen[6], found;
+    orw_screen_choose(&archive, 6, x, predicted, 1, 6, chosen, &found);
+    ok(chosen[0] == 2 && chosen[1] == 5, "the best that lie apart come first");
+    ok(found == 4 && chosen[2] == 4 && chosen[3] == 1, "then nearer ones, but no copies");
+}
+
+int main(void) {
+    test_replay();
+    test_prediction();
+    test_choice();
+    return done_testing();
+}

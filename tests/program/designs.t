@@ -1,0 +1,89 @@
+#!/bin/sh
+# designs.t - a budget of reward calls, as the reward itself counts them: through kills, on two ranks, and when it is raised.
+# shellcheck source=tests/tap.sh
+. "$ORW_ROOT/tests/tap.sh"
+has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
+awk 'BEGIN {
+    print "a,b,metal,result"
+    for (i = 0; i < 60; i++) print sin(i) "," cos(3 * i) "," (i % 2 ? "iron" : "zinc") "," (i % 3 ? "" : 100 + i)
+    print "0,1,zinc,102"
+}' > parts.csv
+cat > score.py << 'END'
+import os
+def reward(x):
+    with open(os.environ["CALLS"], "a+") as log:
+        log.seek(0)
+        signal, after = map(int, os.environ.get("SIGNAL", "0 -1").split())
+        if len(log.readlines()) == after:
+            os.kill(os.getppid(), signal)
+            if signal == 9:
+                os._exit(0)
+        log.write("".join(f"{row.tolist()}\n" for row in x))
+    if os.path.exists("broken") or x[0, 0] < -0.7:
+        raise ValueError
+    return float(x[0, 0])
+END
+cat > my.conf << END
+inherit = $ORW_ROOT/examples/designs.conf
+reward = python:score.py
+data.set = table:parts.csv
+data.drop = result
+model.mlp_width = 16
+pretrain.updates = 60
+pretrain.batch = 32
+evaluate.count = 8
+parallel.shards = 2
+checkpoint.rounds = 2
+finetune.calls = 61
+finetune.batch = 6
+finetune.rate = 1e-2
+END
+launcher=
+designs() {
+    name=$1
+    shift
+    CALLS=$name.calls $launcher "$BUILD/bin/finetune" my.conf --out "$name" "$@"
+}
+calls() { echo "$(wc -l < "$1.calls") $(sort -u "$1.calls" | wc -l)"; }
+best() { cat "$1"/designs/runs/orw-*-seed1/best.csv; }
+
+run designs one
+is "$status $(calls one)" "0 61 61" "the budget is spent exactly, on different designs"
+is "$(best one | head -n 1)" a,b,metal,reward "best.csv has the table's columns, then the reward"
+is "$(best one | awk -F, '$1 == $4' | sort -s -t, -k4,4gr)" "$(best one | sed 1d)" "each row has its own reward, best first"
+is "$(best one | sed 1d | wc -l)" "$(tr -d '[' < one.calls | awk -F, '$1 >= -0.7' | wc -l)" "all designs are there, except failures"
+is "$(tail -n 8 one.calls | tr -d '[' | awk '{ sum += $1 } END { print (sum / NR > 0.4) }')" 1 "the policy has learnt from the archive"
+
+(export SIGNAL='9 31' && run designs killed)
+is "$(calls killed)" "31 31" "a run is killed within a round"
+for file in killed/designs/scores/*; do tail -n 1 "$file" | head -c 36 > torn && cat torn >> "$file"; done
+(export SIGNAL='9 43' && run designs killed --set checkpoint.seconds=0)
+launcher="$ORW_MPIRUN -n 2"
+run designs killed
+launcher=
+is "$status $(calls killed)" "0 61 61" "it continues on two ranks, past a torn line, and repeats no call"
+is "$(best killed)" "$(best one)" "with the same result"
+
+run designs one --extend --set finetune.calls=90
+is "$status $(calls one)" "0 90 90" "a larger budget continues a finished run"
+best one > longer
+is "$(best killed | grep -cvxFf longer)" 0 "and keeps its designs"
+
+run designs given --set data.scores=result --set data.fix=metal=zinc --set 'reward=-1*python:score.py'
+is "$status $(calls given)" "0 61 61" "the table's scores cost no call"
+is "$(best given | tail -n 11 | awk -F, '$4 > 1 { printf "%s ", $4 }')" "101 106 112 118 124 130 136 142 148 154 " \
+    "equal rows have their mean, changed rows no score, and a minimised reward its own sign"
+
+run designs few --set 'data.fix=a=0|1, b=1'
+is "$status $(calls few)" "0 4 4" "a run ends when there is no new design"
+
+fails 'finetune.calls.*at least 30' "a budget that is too small" designs bad --quiet --set finetune.calls=29
+fails 'finetune.replay.*finetune.calls' "replay without a budget" designs bad --quiet --set finetune.calls=0
+fails 'data.scores.*results' "an unknown column" designs bad --quiet --set data.scores=results
+touch broken
+run designs bad
+is "$status $(calls bad)" "2 33 33" "a reward that always fails is refused within the budget"
+rm broken
+run designs bad --stage rewards
+is "$status" 0 "and is tried again"
+done_testing
