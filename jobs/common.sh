@@ -39,12 +39,7 @@ work() {
     local status=0
     if [ "$1" = orw ]; then set -- "$bin/orw" run "${@:2}"; else set -- "$bin/$1" "${@:2}"; fi
     say "start ${SLURM_RESTART_COUNT:-0}, $SLURM_NTASKS ranks: $*"
-    if declare -F -- "${ORW_LAUNCH%% *}" > /dev/null; then # a function of site.conf, which only this shell can call
-        # shellcheck disable=SC2086
-        attend USR1 $ORW_LAUNCH -n "$SLURM_NTASKS" "$@" || status=$?
-    else
-        MPIRUN=$ORW_LAUNCH attend USR1 "$@" --jobs "$SLURM_NTASKS" || status=$?
-    fi
+    attend_through "$ORW_LAUNCH" "$@" --jobs "$SLURM_NTASKS" || status=$?
     [ $signals -eq 0 ] || status=1
     case $status in
         0) say "complete" ;;

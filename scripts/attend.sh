@@ -37,6 +37,31 @@ attend() {
     return $status
 }
 
+# attend_through LAUNCHER COMMAND...: for a command with --jobs, which can only start programs. The launcher may be any command of this
+# shell, such as a function, so --jobs gets a script that calls it.
+attend_through() {
+    local launcher_script
+    launcher_script=$(print_launcher "$1") || true
+    MPIRUN="$BASH /dev/fd/9" attend USR1 "${@:2}" 9<<< "$launcher_script"
+}
+
+# shellcheck disable=SC2086 # a launcher is a list of words
+print_launcher() {
+    set -- $1
+    declare -p MPIRUN 2> /dev/null || echo 'unset MPIRUN' # a site's wrapper may use this name too
+    if [ "$(type -t "$1")" = file ]; then
+        set -- exec "$@"
+    else
+        # shellcheck disable=SC2046 # names; a new shell inherits the exported ones and sets its own
+        declare -p $(compgen -v | grep -vxF "$(compgen -e; env -i "$BASH" -c 'compgen -v' < /dev/null)") 2> /dev/null
+        shopt -p extglob
+        shopt -po pipefail
+        declare -f
+    fi
+    printf '%q ' "$@"
+    echo '"$@" 9<&-'
+}
+
 nag() {
     [ -z "$nagger" ] || return 0
     (while kill -s "$asks" -- "$attended"; do sleep 0.3; done) < /dev/null > /dev/null 2>&1 &

@@ -52,7 +52,7 @@ stage_run() {
 }
 
 run_experiment() { # run_experiment NAME, whose plan has been parsed
-    local name=$1 program call before jobs=$np useful=${plan[ranks]} status=0
+    local name=$1 program call before jobs=$np useful=${plan[ranks]} status=0 start=(attend USR1)
     call_of "$name"
     [ -x "$program" ] || die "$program: missing, $rebuild"
     need_launcher
@@ -63,7 +63,8 @@ run_experiment() { # run_experiment NAME, whose plan has been parsed
     fi
     begin "run/$name" $((useful < np ? useful : np))
     before=$(state_of "$out/$name")
-    attend USR1 "${call[@]}" --out "$out" --jobs "$jobs" || status=$?
+    [[ -z ${MPIRUN:-} || $(type -t "${MPIRUN%% *}") == file ]] || start=(attend_through "$MPIRUN")
+    "${start[@]}" "${call[@]}" --out "$out" --jobs "$jobs" || status=$?
     if [ $status -eq 1 ] || [ "$signals" -gt 0 ]; then
         # Status 1: something that the program checks does not hold, and the report shows what; or the launcher failed.
         if "${call[@]}" --out "$out" --complete > /dev/null; then

@@ -389,6 +389,17 @@ attempt 75 RUNNING
 is "$status:$(cat requeued)" "75:requeue 7" "interrupted: requeued"
 attempt 76 RUNNING
 is "$status:$(cat requeued)" "75:requeue 7" "a node was lost: requeued"
+cat > function.conf << 'END'
+words=(one 'two three')
+helper() { echo "${words[1]}, $1 $2, $OMPI_MCA_oob_tcp_keepalive_probes probes"; }
+launcher() { helper "$@"; echo 'orw: error: node lost: a cannot reach b' >&2; sleep 20; }
+END
+rm requeued
+run env ORW_SITE="$here/function.conf" job models
+like "$out" "^two three, -n 2, 3 probes" "a launcher may be a function of the site, with its variables and the keepalive"
+is "$status:$(cat requeued)" "75:requeue 7" "a lost node is noticed under it too"
+echo 'ORW_LAUNCH="printenv MPIRUN"' > wrapper.conf
+like "$(MPIRUN=theirs ORW_SITE=$here/wrapper.conf job models)" '^theirs$' "a launcher finds the user's MPIRUN"
 attempt 75 PENDING
 is "$status:$(cat requeued 2> /dev/null)" "75:" "pre-empted: SLURM has done so"
 attempt 75 CANCELLED
