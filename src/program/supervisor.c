@@ -10,7 +10,7 @@
 #include "process.h"
 
 /* SIGPIPE comes when Ctrl-C has ended a `tee` behind us, and must not cost the checkpoints. */
-static const int handled[] = {SIGUSR1, SIGPIPE, SIGTERM, SIGINT, SIGQUIT, SIGTSTP, SIGCHLD};
+static const int handled[] = {SIGUSR1, SIGPIPE, SIGHUP, SIGTERM, SIGINT, SIGQUIT, SIGTSTP, SIGCHLD};
 enum { HANDLED = sizeof handled / sizeof *handled };
 
 typedef struct slot {
@@ -39,7 +39,7 @@ static void handle(int number) {
     if (number == SIGTSTP) received.suspend = 1;
     if (number == SIGTSTP || number == SIGCHLD) return; /* the latter only ends the waiting */
     received.stop = 1;
-    if (number == SIGUSR1 || number == SIGPIPE) return;
+    if (number == SIGUSR1 || number == SIGPIPE || number == SIGHUP) return;
     if (received.terminated == 0) received.terminated = orw_seconds();
     if (number == SIGQUIT || orw_seconds() - received.terminated > together) received.abort = 1;
 }
@@ -51,8 +51,8 @@ static void catch_signals(orw_supervisor *self) {
     received.terminated = 0;
     for (int i = 0; i < HANDLED; i++) {
         sigaction(handled[i], NULL, &self->previous[i]);
-        /* What a script starts in the background ignores Ctrl-C, and goes on doing so. */
-        const bool by_terminal = handled[i] == SIGINT || handled[i] == SIGTSTP;
+        /* What a script starts in the background ignores Ctrl-C, and what nohup starts a hangup. */
+        const bool by_terminal = handled[i] == SIGINT || handled[i] == SIGTSTP || handled[i] == SIGHUP;
         if (!by_terminal || self->previous[i].sa_handler != SIG_IGN) sigaction(handled[i], &action, NULL);
     }
     if (orw_signals_asked()) received.stop = 1;

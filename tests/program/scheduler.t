@@ -1,6 +1,6 @@
 # scheduler.t - --jobs with a driver and an mpirun that only take notes: how cores are divided, failures, signals, the jobs' environment.
 . "$ORW_ROOT/tests/tap.sh"
-needs bash
+needs bash perl
 unset MPIRUN SLURM_JOB_ID SLURM_JOB_NUM_NODES SLURM_STEP_ID PBS_JOBID LSB_JOBID
 mkdir bin
 export SCHEDULER="$BUILD/bin/finetune" PATH="$PWD/bin:$PATH" RUNS USEFUL=8 COMPLETE=''
@@ -68,7 +68,7 @@ is "$status $(tail -n 1 calls)" "76 lost:3" "MPIRUN gets all ranks, and is not w
 
 start() { # start RUN RUN: in the background, until both have begun
     rm -f calls saved made.*
-    RUNS="$1 $2 later" ./toy --jobs 2 2> errors &
+    RUNS="$1 $2 later" perl -e '$SIG{HUP} = "DEFAULT"; exec @ARGV' ./toy --jobs 2 2> errors & # also under nohup
     scheduler=$!
     until [ -s "made.$1" ] && [ -s "made.$2" ]; do sleep 0.05; done
 }
@@ -79,7 +79,7 @@ in_state() { # in_state RUN PATTERN: waits for it
     done
     return 1
 }
-for signal in USR1 TERM PIPE; do
+for signal in USR1 TERM PIPE HUP; do
     start wait wait2
     kill -s $signal $scheduler
     wait $scheduler
