@@ -119,6 +119,8 @@ orw_status orw_own_settle(orw_program *program); /* checks them, and fills in na
 const char *orw_own_name(const orw_program *program);
 /* Of an experiment with a name of its own: experiment.tsv and page.md, the README.md beside its file. Rank 0. */
 orw_status orw_own_write(const orw_program *program, const char *config_path);
+/* Do the user's tables of checks and figures differ from the copies that orw_own_write has made? */
+bool orw_own_tables_changed(const orw_program *program, const char *config_path);
 
 /* ---- run.c */
 

@@ -141,6 +141,22 @@ static orw_status copy_table(const orw_program *program, const char *config_path
     return write_text(program, copy, text);
 }
 
+static bool is_copied(const orw_program *program, const char *config_path, const char *kind) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    ORW_LOCAL(orw_free) char *copied = NULL;
+    char path[ORW_FORMATTED];
+    const char *copy = ORW_FORMAT("%s/experiment.%s.tsv", program->output, kind);
+    if (find_table(config_path, kind, path) != ORW_OK) return false;
+    if (!*path) return !orw_file_exists(copy);
+    return orw_text_read(path, 1 << 20, &text) == ORW_OK && orw_text_read(copy, 4 << 20, &copied) == ORW_OK &&
+           strcmp(text, copied) == 0;
+}
+
+bool orw_own_tables_changed(const orw_program *program, const char *config_path) {
+    return is_ours(program->config) &&
+           !(is_copied(program, config_path, "checks") && is_copied(program, config_path, "figures"));
+}
+
 orw_status orw_own_write(const orw_program *program, const char *config_path) {
     ORW_LOCAL(orw_free) char *page = NULL;
     if (!is_ours(program->config)) return ORW_OK;

@@ -161,6 +161,8 @@ orw_status orw_print_plan(orw_program *program, orw_program_body body, const cha
     ORW_CALL(add_jobs(program, path, &table));
     orw_status status = with_cost || orw_file_exists(program->output) ? inspect(program, body, &table) : ORW_OK;
     if (status != ORW_ERR_INPUT || !*table.jobs[0].missing) ORW_CALL(status);
+    if (table.jobs[0].state == ORW_JOB_COMPLETE && orw_own_tables_changed(program, path))
+        table.jobs[0].state = ORW_JOB_STALE; /* that job copies them */
     if (status == ORW_OK && with_cost && has_groups(program) && count_in_state(&table, ORW_JOB_COMPLETE) < table.count)
         status = estimate(program, body, &table);
     if (status == ORW_STOPPED) return status;

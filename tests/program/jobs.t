@@ -55,6 +55,11 @@ is "$("$ORW_ROOT/scripts/same-results.sh" alone/tiny results/tiny)" "" "all have
 run reproduce --quiet
 is "$status:$err" "0:" "--quiet shows no progress"
 like "$out" "^== run/tiny: up to date" "the second time nothing is done"
+echo claim,quantity,value,runs,test,bound > tiny.checks.csv
+reproduce --quiet > /dev/null
+is "$(cmp tiny.checks.csv results/tiny/experiment.checks.tsv 2>&1)$(plan 4 --run $one)" "complete complete" "complete results get a new table of checks"
+echo Gains,reward_mean,gain,main,above,0 >> tiny.checks.csv
+is "$(plan 4 --run $one)" "stale complete" "a changed table needs the first job again, and no run"
 fails "finetune.rate" "a wrong key is refused in one line" "$orw" run tiny.conf --jobs 2 --out refused --set finetune.rate=fast
 fails "awm.clip" "by reproduce.sh too" reproduce --out refused --set awm.clip=0.3
 is "$(ls refused)" "" "before anything is done"
