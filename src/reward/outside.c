@@ -103,8 +103,13 @@ static orw_trial trial_of(const orw_reward_host *host) {
     return context && context->trial.samples ? context->trial : (orw_trial){rows_to_try, TRIED, false};
 }
 
+bool orw_trial_uses_zeros(const orw_reward_host *host) {
+    return !trial_of(host).samples;
+}
+
+/* A user's program has no sample space: reward.h lets it pass vectors as samples of 1 x 1. */
 bool orw_trial_may_fail(const orw_reward_host *host) {
-    return host->height * host->width == 1 && !trial_of(host).samples;
+    return host->height * host->width == 1 && orw_trial_uses_zeros(host);
 }
 
 orw_status orw_rewards_name_columns(int count, const char *const *names) {

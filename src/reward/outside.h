@@ -25,6 +25,7 @@ orw_status orw_reward_captions(const orw_reward_host *host, const orw_scored *sa
 int orw_piece_asked(const orw_config *config);                    /* reward.piece; 0 without such a key */
 bool orw_on_nan_is(const orw_config *config, const char *choice); /* finetune.on_nan; false without such a key */
 const orw_reward_host *orw_plugin_host(const orw_reward *reward); /* of an open plugin: */
+bool orw_trial_uses_zeros(const orw_reward_host *host);           /* for lack of real samples */
 /* Is a trial made on rows of zeros, which may be no valid design? So it is on a table whose rows are not at hand. */
 bool orw_trial_may_fail(const orw_reward_host *host);
 /* Before hours of work: an open reward is to score two grey images, or two rows of the table. */

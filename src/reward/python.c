@@ -68,10 +68,10 @@ static int listed_files(const orw_config *config, int i, char path[ORW_PATH]) {
 
 /* Returns whether failures are kept quiet: those on made-up samples say little. */
 static bool prepare_trial(orw_worker *me) {
-    const bool images = me->host->height * me->host->width > 1;
-    if (images && me->piece == 1) me->timeout *= 3; /* the adapter's check_scalar may score two more */
-    me->tolerant |= orw_trial_may_fail(me->host);
-    const bool quiet = me->tolerant && (images || orw_trial_may_fail(me->host));
+    const bool zeros = orw_trial_uses_zeros(me->host), may_fail = orw_trial_may_fail(me->host);
+    if (zeros && !may_fail && me->piece == 1) me->timeout *= 3; /* the adapter's check_scalar may score two more */
+    me->tolerant |= may_fail;
+    const bool quiet = me->tolerant && zeros;
     if (quiet) me->told = ~0U;
     return quiet;
 }

@@ -64,7 +64,7 @@ typedef struct orw_layout_of_text {
     bool percentages;               /* they count as numbers, for lack of others; otherwise "5%" may be a name */
     bool filled[ORW_ROW_CELLS];     /* columns that hold anything, in rows of data */
 } orw_layout_of_text;
-/* By the text's first lines, and by data.header and data.decimal. Where blanks part the cells, tabs become blanks.
+/* By the text's first lines, and by data.header and data.decimal. Where blanks separate cells, tabs become blanks.
  * A `typed` table may be all text. */
 orw_status orw_layout_find(const char *path, char *text, const orw_config *config, bool typed,
                            orw_layout_of_text *layout);
