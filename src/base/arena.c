@@ -1,5 +1,6 @@
 /* arena.c - bump allocator for what lives as long as one micro-batch. */
 #include "orw/base.h"
+#include "orw/private/pages.h"
 
 #include <stdlib.h>
 
@@ -58,6 +59,7 @@ static bool provide_chunk(orw_arena *arena, size_t i, size_t bytes) {
     char *memory = aligned_alloc(alignment, size);
     if (!memory && size > bytes) memory = aligned_alloc(alignment, size = bytes);
     if (!memory) return false;
+    orw_advise_huge_pages(memory, size);
     if (i < arena->count) {
         release_chunk(&arena->chunks[i]);
     } else {

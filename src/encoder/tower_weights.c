@@ -4,7 +4,8 @@
  * pointers, and in the process that fills the memory it reads, too. Its first failure stays. */
 #include <stdlib.h>
 #include <string.h>
-#include <sys/mman.h>
+
+#include "orw/private/pages.h"
 
 #include "tower.h"
 
@@ -284,20 +285,10 @@ orw_status orw_tower_measure(orw_tower *tower, const orw_safetensors *file, orw_
     return ORW_OK;
 }
 
-/* Every image streams all weights through the caches, which is faster from large pages. The system may decline. */
-static void ask_for_large_pages(char *memory, size_t bytes) {
-#ifdef MADV_HUGEPAGE
-    const size_t page = (size_t)2 << 20, before = -(uintptr_t)memory % page;
-    if (bytes >= before + page) madvise(memory + before, (bytes - before) / page * page, MADV_HUGEPAGE);
-#else
-    (void)memory, (void)bytes;
-#endif
-}
-
 orw_status orw_tower_place(orw_tower *tower, const orw_safetensors *file, void *memory, bool fill) {
     orw_tower_size size;
     ORW_CALL(orw_tower_measure(tower, file, &size));
-    ask_for_large_pages(memory, size.kept);
+    orw_advise_huge_pages(memory, size.kept);
     walk w = {.file = file, .memory = memory, .passing = fill ? malloc(size.passing) : NULL};
     if (fill && !w.passing) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to read it", orw_safetensors_file(file, 0));
     const orw_status status = walk_tower(&w, tower);

@@ -1,6 +1,7 @@
 /* network.c - an architecture and the table of its named parameters: adding to it, asking it, handing parameters to
  * operators. */
 #include "network.h"
+#include "orw/private/pages.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -75,8 +76,9 @@ int orw_network_find(const orw_network *network, const char *name) {
 float *orw_network_values(const orw_network *network) {
     size_t bytes = network->size * sizeof(float); /* a multiple of 64, as aligned_alloc wants it */
     float *values = aligned_alloc(64, bytes);
-    if (values) memset(values, 0, bytes);
-    return values;
+    if (!values) return NULL;
+    orw_advise_huge_pages(values, bytes);
+    return memset(values, 0, bytes);
 }
 
 /* ---------------------------------------------------------------- the table ------------------------------------- */
