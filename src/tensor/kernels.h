@@ -15,6 +15,10 @@
 #define ORW_NUMBERS 36 /* of one of Winograd's tiles */
 #define ORW_NARROW  4  /* so few outputs are worth kernels of their own */
 
+/* Floats of a transformed tile in one block of channels. With one slot more than it has numbers, products can overwrite
+ * their inputs, and the same number of successive tiles falls into all sets of a cache. */
+#define ORW_TILE_FLOATS ((ORW_NUMBERS + 1) * ORW_BLOCK)
+
 static inline int orw_blocks(int channels) {
     return (channels + ORW_BLOCK - 1) / ORW_BLOCK;
 }
@@ -70,21 +74,20 @@ struct orw_weight_order {
 
 /* Tiles of 4x4 pixels of some images of one size [..][height][width][channels], image after image, row after row; those
  * that reach past an image's edge are incomplete. Transformed, a tile is ORW_NUMBERS numbers per channel:
- * [ceil(C/16)][count][36][16] for `count` tiles, zeros past the last. The products of winograd_output are
- * [36][count][C, padded to whole vectors] instead, number p at p * position. `doubled`: the image in memory has half of
- * these extents, and each of its pixels stands for 2x2 (nearest upsampling); an output is then the sum of such four. */
+ * [ceil(C/16)][count][37][16] for `count` tiles, zeros past the last; so are the products. `doubled`: the image in
+ * memory has half of these extents, and each of its pixels stands for 2x2 (nearest upsampling); an output is then the
+ * sum of such four. */
 struct orw_tiles {
     int height, width, channels; /* doubled: after upsampling, even */
     bool doubled;
     int down, across;        /* tiles of one image */
     int first, count, total; /* which tiles; of all images */
-    size_t position;         /* floats; winograd_output only */
 };
 
 /* The product for one of the 36 numbers of some transformed tiles. */
 struct orw_tile_product {
     int tiles, channels, outputs; /* outputs: a multiple of the vector width */
-    float *dense;                 /* scratch for `tiles` times the blocks of channels and of outputs */
+    float *dense;                 /* winograd_weights_product: room for one number of both operands */
     const float *weights_end;     /* winograd_product prefetches weights up to here */
 };
 

@@ -69,12 +69,6 @@ typedef void tile_function(const struct orw_convolution *p, const float *input, 
         else                                                                                                           \
             convolve_tile(rows, pixels, vectors, 2, p, input, weights, depth, from, to);                               \
     }
-/* Three vectors, for Winograd's products. */
-#define BROAD(pixels)                                                                                                  \
-    static void broad_##pixels(const struct orw_convolution *p, const float *input, const float *weights, int depth,   \
-                               const struct place *from, const struct place *to) {                                     \
-        convolve_tile(1, pixels, 3, 1, p, input, weights, depth, from, to);                                            \
-    }
 /* clang-format off */
 TILE(1, 1, 1) TILE(1, 2, 1) TILE(1, 3, 1) TILE(1, 4, 1) TILE(1, 5, 1) TILE(1, 6, 1)
 TILE(1, 1, 2) TILE(1, 2, 2) TILE(1, 3, 2) TILE(1, 4, 2) TILE(1, 5, 2) TILE(1, 6, 2)
@@ -88,20 +82,18 @@ TILE(1, 11, 2) TILE(1, 12, 2) TILE(1, 13, 2) TILE(1, 14, 2)
 TILE(2, 7, 1) TILE(2, 8, 1) TILE(2, 9, 1) TILE(2, 10, 1)
 TILE(2, 11, 1) TILE(2, 12, 1) TILE(2, 13, 1) TILE(2, 14, 1)
 TILE(2, 4, 2) TILE(2, 5, 2) TILE(2, 6, 2) TILE(2, 7, 2)
-BROAD(1) BROAD(2) BROAD(3) BROAD(4) BROAD(5) BROAD(6) BROAD(7) BROAD(8) BROAD(9)
 #define LONGEST 14
 #else
 #define LONGEST 6
 #endif
 
 /* [rows - 1][vectors - 1][pixels] */
-static tile_function *const tiles[2][WIDEST][LONGEST + 1] = {
+static tile_function *const tiles[2][2][LONGEST + 1] = {
 #if REGISTERS >= 28
     {{NULL, tile_1_1_1, tile_1_2_1, tile_1_3_1, tile_1_4_1, tile_1_5_1, tile_1_6_1, tile_1_7_1, tile_1_8_1,
       tile_1_9_1, tile_1_10_1, tile_1_11_1, tile_1_12_1, tile_1_13_1, tile_1_14_1},
      {NULL, tile_1_1_2, tile_1_2_2, tile_1_3_2, tile_1_4_2, tile_1_5_2, tile_1_6_2, tile_1_7_2, tile_1_8_2,
-      tile_1_9_2, tile_1_10_2, tile_1_11_2, tile_1_12_2, tile_1_13_2, tile_1_14_2},
-     {NULL, broad_1, broad_2, broad_3, broad_4, broad_5, broad_6, broad_7, broad_8, broad_9}},
+      tile_1_9_2, tile_1_10_2, tile_1_11_2, tile_1_12_2, tile_1_13_2, tile_1_14_2}},
     {{NULL, tile_2_1_1, tile_2_2_1, tile_2_3_1, tile_2_4_1, tile_2_5_1, tile_2_6_1, tile_2_7_1, tile_2_8_1,
       tile_2_9_1, tile_2_10_1, tile_2_11_1, tile_2_12_1, tile_2_13_1, tile_2_14_1},
      {NULL, tile_2_1_2, tile_2_2_2, tile_2_3_2, tile_2_4_2, tile_2_5_2, tile_2_6_2, tile_2_7_2}},

@@ -55,6 +55,7 @@ INLINE vector silu_slope(vector z) {
 /* dz[p, c] = dL/dz, sum[c] = sum of dz, sum_hat[c] = sum of dz (x hat_scale + hat_shift). */
 INLINE void normalise_sums_rows(const struct orw_normalise *n, const float *dy, const float *hat_scale,
                                 const float *hat_shift, float *dz, float *sum, float *sum_hat, const bool SILU) {
+    const size_t ahead = 16 * (size_t)n->channels; /* the hardware does not prefetch such strides in time */
     for (int c = 0; c < n->channels; c += WIDTH) {
         const int count = n->channels - c;
         const vector scale = load_first(n->scale + c, count), shift = load_first(n->shift + c, count);
@@ -64,7 +65,10 @@ INLINE void normalise_sums_rows(const struct orw_normalise *n, const float *dy, 
         for (size_t i = 0; i < n->pixels; i++, at += (size_t)n->channels) {
             const vector x = load_first(n->x + at, count);
             vector d = load_first(dy + at, count);
+            prefetch(n->x + at, ahead);
+            prefetch(dy + at, ahead);
             if (SILU) {
+                prefetch(dz + at, ahead);
                 d *= silu_slope(x * scale + shift);
                 store_first(dz + at, d, count);
             }

@@ -33,6 +33,10 @@ INLINE vector load(const float *x) {
 INLINE void store(float *x, vector v) {
     *(vector_unaligned *)x = v;
 }
+/* x[ahead] into the second-level cache. It may lie past the end of x, where C allows no pointer arithmetic. */
+INLINE void prefetch(const float *x, size_t ahead) {
+    __builtin_prefetch((const void *)((uintptr_t)x + ahead * sizeof *x), 0, 2);
+}
 INLINE vector broadcast(float x) {
     return x - (vector){0};
 }

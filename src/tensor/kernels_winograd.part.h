@@ -69,6 +69,11 @@ INLINE const float *further(const float *at, size_t step) {
     return at;
 }
 
+/* From channel 0 to channel c of one of `count` transformed tiles. */
+INLINE size_t channel_at(int count, int c) {
+    return (size_t)(c / ORW_BLOCK) * (size_t)count * ORW_TILE_FLOATS + (size_t)(c % ORW_BLOCK);
+}
+
 /* One vector of channels of one tile, SIDE x SIDE pixels to 6 x 6 numbers; from[row of pixels, pixel]. */
 INLINE void transform_tile(const int SIDE, const float *from, size_t row, size_t pixel, int count, float *to) {
     vector half[6][6];
@@ -136,12 +141,12 @@ INLINE void copy_window(const struct orw_tiles *t, const struct window *w, const
 INLINE void transform_tiles(const struct orw_tiles *t, const float *images, const int SIDE, float *to) {
     const int padded = (t->channels + ORW_BLOCK - 1) / ORW_BLOCK * ORW_BLOCK;
     float copy[ORW_NUMBERS * WIDTH] __attribute__((aligned(64)));
-    for (int i = 0; i < t->count; i++, to += ORW_NUMBERS * ORW_BLOCK) {
+    for (int i = 0; i < t->count; i++, to += ORW_TILE_FLOATS) {
         const bool present = t->first + i < t->total;
         const struct window w = window_at(t, images, present ? t->first + i : 0, SIDE);
         for (int c = 0; c < padded; c += WIDTH) {
             const int count = t->channels - c;
-            float *at = to + (size_t)(c / ORW_BLOCK) * (size_t)t->count * ORW_NUMBERS * ORW_BLOCK + c % ORW_BLOCK;
+            float *at = to + channel_at(t->count, c);
             if (!present || count <= 0) { /* past the last tile or channel there are zeros */
                 for (int n = 0; n < ORW_NUMBERS; n++) store(at + n * ORW_BLOCK, (vector){0});
             } else if (w.inside) {
@@ -176,10 +181,9 @@ INLINE void output_tile(const struct orw_tiles *t, const float *m, vector initia
     vector half[4][6], out[4][4];
     UNROLL(6) for (int j = 0; j < 6; j++) {
         vector d[6], v[4];
-        const float *at = m + (size_t)j * t->position;
         UNROLL(6) for (int i = 0; i < 6; i++) {
-            d[i] = load(at);
-            at = further(at, 6 * t->position);
+            d[i] = load(m + (6 * i + j) * ORW_BLOCK);
+            prefetch(m, (size_t)(ORW_TILE_FLOATS + (6 * j + i) * ORW_BLOCK));
         }
         transform_output(d, v);
         UNROLL(4) for (int i = 0; i < 4; i++) half[i][j] = v[i];
@@ -202,7 +206,7 @@ INLINE void output_tile(const struct orw_tiles *t, const float *m, vector initia
 }
 
 static void winograd_output(const struct orw_tiles *t, const float *m, const float *initial, float *y, bool add) {
-    const int padded = (t->channels + WIDTH - 1) / WIDTH * WIDTH, per_image = t->down * t->across;
+    const int per_image = t->down * t->across;
     const int half = t->doubled ? 1 : 0;
     const size_t pixel = (size_t)t->channels, row = pixel * (size_t)(t->width >> half);
     for (int i = 0; i < t->count && t->first + i < t->total; i++) {
@@ -211,8 +215,8 @@ static void winograd_output(const struct orw_tiles *t, const float *m, const flo
                         (size_t)(top >> half) * row + (size_t)(left >> half) * pixel;
         for (int n = 0; n < t->channels; n += WIDTH) {
             const vector first = initial ? load(initial + n) : (vector){0};
-            output_tile(t, m + (size_t)(i * padded + n), first, smaller(4, t->height - top),
-                        smaller(4, t->width - left), corner + n, t->channels - n, add);
+            output_tile(t, m + (size_t)i * ORW_TILE_FLOATS + channel_at(t->count, n), first,
+                        smaller(4, t->height - top), smaller(4, t->width - left), corner + n, t->channels - n, add);
         }
     }
 }

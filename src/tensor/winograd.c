@@ -3,8 +3,7 @@
  *
  * 4x4 outputs need the 6x6 inputs d around them. With small fixed matrices A, B, G: y = A^T [ (G g G^T) . (B^T d B) ]
  * A, the dot an elementwise product that is summed over channels: 36 products for 16 outputs, where the plain sum has
- * 144. All tiles together that is 36 matrix products [tiles, C] [C, N], done by the microkernels of the direct
- * convolution.
+ * 144. All tiles together that is 36 matrix products [tiles, C] [C, N].
  *
  * The input gradient is a convolution of dy with the transposed, mirrored weights. The gradient of a transformed weight
  * is the sum over tiles of B^T d B times A dy A^T.
@@ -50,7 +49,7 @@ static int tiles_at_once(int total) {
 }
 
 static size_t transformed_count(int tiles, int channels) {
-    return (size_t)NUMBERS * (size_t)tiles * (size_t)orw_round_up(channels, ORW_BLOCK);
+    return (size_t)ORW_TILE_FLOATS * (size_t)tiles * (size_t)orw_blocks(channels);
 }
 
 /* Its `dense` is NULL where there is no memory. */
@@ -69,8 +68,9 @@ struct pass {
     struct orw_tiles in, out;
     struct orw_tile_product product;
     struct orw_weight_order order;
-    const float *w; /* in this order */
-    float *transformed, *weights, *products, *initial;
+    const float *w;     /* in this order */
+    float *transformed; /* inputs in slots 1 to 36; the product of each goes into the slot before it */
+    float *weights, *initial;
     size_t weights_position;
     bool by_row; /* there are weights for one row of the 36 at a time */
 };
@@ -101,15 +101,15 @@ static bool pass_prepare(orw_tape *tape, const struct extents *e, const struct o
     *p = (struct pass){.kernels = kernels, .in = tiles_of(e, order->summed), .out = tiles_of(e, order->outputs)};
     const int tiles = tiles_at_once(p->in.total);
     p->weights_position = position_of(orw_round_up(order->summed, ORW_BLOCK), outputs);
-    p->transformed = orw_tape_floats(tape, transformed_count(tiles, order->summed));
-    p->products = orw_tape_floats(tape, NUMBERS * position_of(tiles, outputs));
+    p->transformed =
+        orw_tape_floats(tape, transformed_count(tiles, outputs > order->summed ? outputs : order->summed) + ORW_BLOCK);
     p->by_row = tiles >= p->in.total;
     const size_t weights = (size_t)(p->by_row ? SIDE_IN : NUMBERS) * p->weights_position;
     p->weights = orw_tape_floats(tape, weights);
     p->initial = orw_tape_floats(tape, (size_t)outputs);
-    p->product = product_of(tape, tiles, order->summed, outputs);
-    if (!p->transformed || !p->products || !p->weights || !p->initial || !p->product.dense) return false;
-    p->product.weights_end = p->weights + weights;
+    if (!p->transformed || !p->weights || !p->initial) return false;
+    p->product =
+        (struct orw_tile_product){.channels = order->summed, .outputs = outputs, .weights_end = p->weights + weights};
     if (!weights_prepare(tape, order, w, p)) return false;
     memset(p->initial, 0, (size_t)outputs * sizeof(float));
     if (b) memcpy(p->initial, b, (size_t)order->outputs * sizeof(float));
@@ -126,16 +126,15 @@ static void pass_run(struct pass *p, const float *x, float *y, bool add) {
         const int left = p->in.total - first, count = left < most ? orw_round_up(left, 2) : most;
         p->in.first = p->out.first = first;
         p->in.count = p->out.count = p->product.tiles = count;
-        p->out.position = position_of(count, p->product.outputs);
-        kernels->winograd_input(&p->in, x, p->transformed);
+        kernels->winograd_input(&p->in, x, p->transformed + ORW_BLOCK);
         for (size_t i = 0; i < NUMBERS; i++) {
             if (p->by_row && i % SIDE_IN == 0)
                 kernels->winograd_weights(&p->order, p->w, (int)i / SIDE_IN, p->weights, p->weights_position);
-            kernels->winograd_product(&p->product, p->transformed + i * ORW_BLOCK,
+            kernels->winograd_product(&p->product, p->transformed + (i + 1) * ORW_BLOCK,
                                       p->weights + (p->by_row ? i % SIDE_IN : i) * p->weights_position,
-                                      p->products + i * p->out.position);
+                                      p->transformed + i * ORW_BLOCK);
         }
-        kernels->winograd_output(&p->out, p->products, p->initial, y, add);
+        kernels->winograd_output(&p->out, p->transformed, p->initial, y, add);
     }
 }
 
