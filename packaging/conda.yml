@@ -24,3 +24,5 @@ dependencies:
   - font-ttf-dejavu
   - perl
   - curl
+  - numpy
+  - pandas

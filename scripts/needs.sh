@@ -56,14 +56,21 @@ needs_apt() { # needs_apt SUDO ARGUMENT...: one retry, because mirrors hiccup
     }
 }
 
-# SentencePiece is optional: root gets it; without it the suite builds, and refuses the texts of SigLIP and T5.
+needs_numpy() { "$1" -c 'import importlib.util as u, sys; sys.exit(not u.find_spec("numpy"))' 2> /dev/null; }
+
+# Root gets optional packages, and so does a user who has just installed the others.
+needs_try() { # needs_try PACKAGES [SUDO]
+    command -v apt-get > /dev/null && { [ $# = 2 ] || { [ "$(id -u)" = 0 ] && needs_apt '' update; }; } || return 1
+    # shellcheck disable=SC2086
+    needs_apt "${2:-}" install -y --no-install-recommends $1
+}
+
 needs_optional() { # needs_optional [SUDO]
-    local package=libsentencepiece-dev
-    if needs_met module sentencepiece || [ -e /usr/include/sentencepiece_processor.h ]; then return; fi
-    if command -v apt-get > /dev/null && [ "${SENTENCEPIECE:-}" != no ] && { [ $# = 1 ] || { [ "$(id -u)" = 0 ] && needs_apt '' update; }; }; then
-        needs_apt "${1:-}" install -y --no-install-recommends "$package" g++ && return
-    fi
-    printf 'SentencePiece (%s) is missing: only the texts of SigLIP and T5 need it\n' "$package"
+    needs_met module sentencepiece || [ -e /usr/include/sentencepiece_processor.h ] ||
+        { [ "${SENTENCEPIECE:-}" != no ] && needs_try 'libsentencepiece-dev g++' "$@"; } ||
+        echo 'SentencePiece (libsentencepiece-dev) is missing: only the texts of SigLIP and T5 need it'
+    needs_numpy python3 || needs_numpy /usr/bin/python3 || needs_try 'python3-numpy python3-pandas' "$@" ||
+        echo 'NumPy (python3-numpy) is missing: only rewards in Python need it'
 }
 
 # Installs what is missing and nothing else; where it may not, lists it and exits with status 2.

@@ -43,6 +43,7 @@ requirements:
     - openssl
     - zlib
     - libzip
+    - python
   # The other libraries of host add themselves.
   run:
     - openblas
@@ -51,10 +52,16 @@ requirements:
     - font-ttf-dejavu
     - perl
     - curl
+    - cloudpickle
+    - h5py
+    - numpy
+    - pandas
+    - python-xxhash
 
 tests:
   - script:
       - orw reproduce check
+      - python -c "from orw import tune"
 
 about:
   summary: Online reward-weighted fine-tuning of flow matching, an MPI program in C

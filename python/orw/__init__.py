@@ -1,6 +1,7 @@
-"""Results of orw as pandas tables, NumPy arrays and TensorBoard logs (docs/python.md)."""
+"""Tunes designs with orw, and reads its results as pandas tables, NumPy arrays and TensorBoard logs (docs/python.md)."""
 from .files import ResultsError, designs, samples
 from .logs import write_tensorboard
 from .results import runs
+from .tuning import TuneError, tune
 
-__all__ = ["ResultsError", "designs", "runs", "samples", "write_tensorboard"]
+__all__ = ["ResultsError", "TuneError", "designs", "runs", "samples", "tune", "write_tensorboard"]

@@ -21,11 +21,12 @@ typedef struct command {
 } command;
 
 static const command commands[] = {
+    {COMMON, "tune", orw_cli_tune, "fine-tune a model, a folder of pictures or a table for a reward"},
     {COMMON, "run", orw_cli_experiment, "run the experiment that a configuration file describes"},
     {COMMON, "reward", orw_cli_reward, "try a reward: its range, repeatability, speed and weights by tau"},
     {COMMON, "report", orw_cli_script, "write report.html, with the figures, for a folder of results"},
     {COMMON, "sample", orw_cli_sample, "draw samples from a saved model"},
-    {COMMON, "export", orw_cli_export, "write a run's logs as text, or its samples as images or rows"},
+    {EXPERIMENTS, "export", orw_cli_export, "write a run's logs as text, or its samples as images or rows"},
     {EXPERIMENTS, "reproduce", orw_cli_script, "run the experiments of a profile, draw the figures, write the report"},
     {EXPERIMENTS, "submit", orw_cli_script, "submit a profile or a configuration as SLURM jobs"},
     {EXPERIMENTS, "watch", orw_cli_watch, "show the progress and curves of runs in a terminal"},
@@ -79,9 +80,10 @@ static const command *find_command(const char *name) {
 static int run(int argc, char **argv) {
     const command *chosen = argc < 2 ? NULL : find_command(argv[1]);
     /* A script or driver must not inherit this CPU's choice of BLAS kernels: its jobs may run on other machines. */
-    orw_status status = chosen && (chosen->run == orw_cli_script || chosen->run == orw_cli_experiment)
-                            ? ORW_OK
-                            : orw_cpu_prepare(argc, argv);
+    orw_status status =
+        chosen && (chosen->run == orw_cli_script || chosen->run == orw_cli_experiment || chosen->run == orw_cli_tune)
+            ? ORW_OK
+            : orw_cpu_prepare(argc, argv);
     if (status != ORW_OK) return orw_cli_status(status);
     if (argc < 2)
         return orw_cli_status(

@@ -4,7 +4,7 @@ orw=$BUILD/bin/orw
 
 run "$orw" --help
 is "$status" 0 "--help succeeds"
-is "$(awk '/:$/ { group++ } group == 1 && /^  / { print $1 }' tap.out | xargs)" "run reward report sample export" "the most needed commands come first"
+is "$(awk '/:$/ { group++ } group == 1 && /^  / { print $1 }' tap.out | xargs)" "tune run reward report sample" "the most needed commands come first"
 for command in info export grid sample parity; do
     like "$out" "^  $command " "--help lists $command"
     run "$orw" "$command" --help

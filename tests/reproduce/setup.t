@@ -14,6 +14,7 @@ for command in make cc pkg-config mpicc mpirun gnuplot perl prove; do
     [ -e bin/$command ] || skip_all "$command is not installed"
 done
 ln -s /bin/true bin/h5dump
+ln -s /bin/true bin/python3 # one that has NumPy
 found=$(setup)
 is $? 0 "with everything there setup succeeds" 
 like "$found" "everything needed is there" "and says so"

@@ -1,0 +1,191 @@
+/* settings.c - turns the command line of `orw tune` into keys. The defaults are configurations in examples/. */
+#include <ctype.h>
+#include <string.h>
+#include <strings.h>
+
+#include "../table.h"
+#include "orw/diffusion.h"
+#include "orw/latent.h"
+#include "orw/named.h"
+#include "orw/pipeline.h"
+#include "orw/private/driver.h"
+#include "orw/store.h"
+#include "tune.h"
+
+static bool ends_with(const char *text, const char *end) {
+    return strlen(text) >= strlen(end) && strcasecmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+static orw_status read_defaults(const char *name, tune_settings *settings) {
+    orw_format(settings->defaults, "%s/examples/%s.conf", orw_source_directory(), name);
+    return orw_tune_read_keys(settings->defaults, settings->keys);
+}
+
+/* ---------------------------------------------------------------- the source ------------------------------------ */
+
+static orw_status start_from_model(const char *source, const char *path, tune_settings *settings) {
+    ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
+    ORW_LOCAL(orw_free) float *values = NULL;
+    ORW_CALL(orw_model_load(path, &network, &values, NULL));
+    if (orw_network_columns(network))
+        return orw_error(ORW_ERR_INPUT, "%s: found a model of a table, expected the table itself", source);
+    ORW_CALL(read_defaults(orw_network_autoencoder(network, values).network ? "adaptive"
+                           : orw_network_is_diffusion(network)              ? "adaptive-diffusion"
+                                                                            : "adaptive-pixels",
+                           settings));
+    /* base.init takes a bare word for a name, even if there is such a file. */
+    const bool local = strcmp(source, path) == 0 && orw_model_is_bare_name(source);
+    return orw_dictionary_set(settings->keys, "base.init", "%s%s", local ? "./" : "", source);
+}
+
+static orw_status start_from_data(const char *kind, const char *path, tune_settings *settings) {
+    settings->table = strcmp(kind, "table") == 0;
+    ORW_CALL(read_defaults(settings->table ? "designs" : "adaptive-folder", settings));
+    return orw_dictionary_set(settings->keys, "data.set", "%s:%s", kind, path);
+}
+
+static orw_status set_source(const char *source, tune_settings *settings) {
+    char path[ORW_OUTPUT];
+    if (strncmp(source, "table:", 6) == 0) return start_from_data("table", source + 6, settings);
+    if (strncmp(source, "folder:", 7) == 0) return start_from_data("folder", source + 7, settings);
+    /* A user's folder called "photos" is not the model of that name. */
+    if (orw_cli_is_folder(source) && !orw_is_pipeline(source)) return start_from_data("folder", source, settings);
+    ORW_CALL(orw_model_locate(source, path));
+    if (!orw_file_exists(path))
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: no such file or model; expected a table, a folder of pictures, a model file or a name "
+                         "such as digits-latent",
+                         source);
+    if (ends_with(path, ".py"))
+        return orw_error(ORW_ERR_INPUT, "%s: found a reward first, expected the model or table before it", source);
+    if (ends_with(path, ".h5") || ends_with(path, ".safetensors") || orw_cli_is_folder(path))
+        return start_from_model(source, path, settings);
+    return start_from_data("table", source, settings);
+}
+
+/* ---------------------------------------------------------------- the reward ------------------------------------ */
+
+/* Of FILE.py or FILE.py:FUNCTION, the length of the file's name; 0 for any other reward. */
+static int python_file_length(const char *reward) {
+    const int length = (int)strcspn(reward, ":");
+    return ends_with(ORW_FORMAT("%.*s", length, reward), ".py") ? length : 0;
+}
+
+static orw_status set_reward(const tune_request *request, orw_dictionary *keys) {
+    const char *reward = request->reward ? request->reward : "clip", *sign = request->minimise ? "-1*" : "";
+    const int file = python_file_length(reward);
+    if (!request->reward && !request->text)
+        return orw_error(ORW_ERR_INPUT, "orw tune: found no reward, expected a Python file, a reward's name or --text");
+    if (request->text) ORW_CALL(orw_dictionary_set(keys, "reward.text", "%s", request->text));
+    if (file) {
+        const char *quote = strpbrk(reward, " '") ? "\"" : "";
+        return orw_dictionary_set(keys, "reward", "%spython:%s%.*s%s%s", sign, quote, file, reward, quote,
+                                  reward + file);
+    }
+    const bool sum = strstr(reward, " + ") || memchr(reward, '+', strcspn(reward, ":"));
+    if (request->minimise && (sum || !isalpha((unsigned char)*reward)))
+        return orw_error(ORW_ERR_INPUT,
+                         "--minimise: found the weighted sum '%s', expected a single reward, or "
+                         "negative weights in place of this option",
+                         reward);
+    return orw_dictionary_set(keys, "reward", "%s%s", sign, reward);
+}
+
+/* `reproduce.sh setup` and Debian's package give NumPy to the system's Python, which another one on PATH may hide. */
+static orw_status set_interpreter(orw_dictionary *keys) {
+    static const char script[] = "t='import importlib.util as u, sys; sys.exit(not u.find_spec(\"numpy\"))'; "
+                                 "{ ! python3 -c \"$t\" && \"$0\" -c \"$t\"; } 2> /dev/null";
+    const char *const key = "python.interpreter", *const fallback = "/usr/bin/python3";
+    if (orw_dictionary_get(keys, key) || !strstr(orw_dictionary_get(keys, "reward"), "python:")) return ORW_OK;
+    const int status = orw_jobs_capture((const char *const[]){"sh", "-c", script, fallback, NULL}, NULL);
+    if (status != 0) return status == ORW_EXIT_STOPPED ? ORW_STOPPED : ORW_OK;
+    orw_log("python3 has no NumPy, so %s runs the reward", fallback);
+    return orw_dictionary_set(keys, key, "%s", fallback);
+}
+
+/* ---------------------------------------------------------------- options --------------------------------------- */
+
+static orw_status set_list(orw_dictionary *keys, const char *key, const orw_cli_texts *items) {
+    for (int i = 0; i < items->count; i++)
+        ORW_CALL(orw_dictionary_set(keys, key, "%s%s", i ? ORW_FORMAT("%s, ", orw_dictionary_get(keys, key)) : "",
+                                    items->texts[i]));
+    return ORW_OK;
+}
+
+static orw_status set_options(const tune_request *request, tune_settings *settings) {
+    orw_dictionary *keys = settings->keys;
+    const char *for_tables = request->fix.count     ? "--fix"
+                             : request->types.count ? "--type"
+                             : request->scores      ? "--scores"
+                                                    : NULL;
+    if (for_tables && !settings->table)
+        return orw_error(ORW_ERR_INPUT, "%s: found %s, expected a table", for_tables, request->source);
+    ORW_CALL(set_list(keys, "data.fix", &request->fix));
+    ORW_CALL(set_list(keys, "data.types", &request->types));
+    if (request->scores) ORW_CALL(orw_dictionary_set(keys, "data.scores", "%s", request->scores));
+    if (request->seed) ORW_CALL(orw_dictionary_set(keys, "run.main.seed", "%s", request->seed));
+    if (request->alpha) {
+        ORW_CALL(orw_dictionary_set(keys, "finetune.target_distance", "0"));
+        ORW_CALL(orw_dictionary_set(keys, "run.main.alpha", "%s", request->alpha));
+    }
+    ORW_CALL(orw_dictionary_set(keys, "experiment.name", "tune"));
+    return orw_dictionary_set(keys, "checkpoint.keep", "true");
+}
+
+/* ---------------------------------------------------------------- the budget ------------------------------------ */
+
+/* The loop keeps a table's budget itself. */
+static orw_status set_table_budget(int asked, tune_settings *settings) {
+    int calls = 0;
+    settings->length_key = "finetune.calls";
+    if (asked) ORW_CALL(orw_dictionary_set(settings->keys, settings->length_key, "%d", asked));
+    ORW_CALL(orw_dictionary_int(settings->keys, settings->length_key, 0, &calls));
+    settings->calls = calls;
+    return ORW_OK;
+}
+
+typedef struct schedule {
+    int batch, evaluate_count, evaluate_every;
+} schedule;
+
+/* A reward is tried on two images. The base model is evaluated, and the run at its start, in intervals and at its
+ * end. */
+static long calls_in(const schedule *s, long rounds) {
+    const long evaluations = 2 + (rounds + s->evaluate_every - 1) / s->evaluate_every;
+    return 2 + rounds * s->batch + evaluations * s->evaluate_count;
+}
+
+static orw_status read_positive(const orw_dictionary *keys, const char *key, int *value) {
+    ORW_CALL(orw_dictionary_int(keys, key, 0, value));
+    return *value > 0 ? ORW_OK : orw_error(ORW_ERR_INPUT, "%s: found %d, expected 1 or more", key, *value);
+}
+
+static orw_status set_image_budget(int asked, tune_settings *settings) {
+    enum { FEWEST_ROUNDS = 2 };
+    schedule s = {0};
+    int rounds = 0;
+    settings->length_key = "finetune.rounds";
+    ORW_CALL(read_positive(settings->keys, "finetune.batch", &s.batch));
+    ORW_CALL(read_positive(settings->keys, "evaluate.count", &s.evaluate_count));
+    ORW_CALL(read_positive(settings->keys, "evaluate.every", &s.evaluate_every));
+    ORW_CALL(read_positive(settings->keys, settings->length_key, &rounds));
+    if (asked && asked < calls_in(&s, FEWEST_ROUNDS))
+        return orw_error(ORW_ERR_INPUT,
+                         "--calls: found %d, expected at least %ld for two rounds and the evaluations (finetune.batch "
+                         "= %d, evaluate.count = %d)",
+                         asked, calls_in(&s, FEWEST_ROUNDS), s.batch, s.evaluate_count);
+    if (asked) rounds = asked / s.batch;
+    while (asked && calls_in(&s, rounds) > asked) rounds--;
+    settings->calls = calls_in(&s, rounds);
+    return orw_dictionary_set(settings->keys, settings->length_key, "%d", rounds);
+}
+
+orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
+    ORW_CALL(orw_dictionary_create(&settings->keys));
+    ORW_CALL(set_source(request->source, settings));
+    ORW_CALL(set_reward(request, settings->keys));
+    ORW_CALL(set_options(request, settings));
+    ORW_CALL(orw_tune_assign_keys(&request->set, settings->keys));
+    ORW_CALL((settings->table ? set_table_budget : set_image_budget)(request->calls, settings));
+    return set_interpreter(settings->keys);
+}

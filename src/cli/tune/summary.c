@@ -1,0 +1,110 @@
+/* summary.c - the last lines of `orw tune`. They compare the evaluations of the base model and the policy. */
+#include <gsl/gsl_sort_float.h>
+#include <gsl/gsl_statistics_float.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "../table.h"
+#include "orw/store.h"
+#include "tune.h"
+
+/* The finite rewards of a samples file, in ascending order. */
+typedef struct rewards {
+    float *values;
+    size_t count;
+} rewards;
+
+static void free_rewards(rewards *self) {
+    free(self->values);
+}
+
+static orw_status read_rewards(const char *path, rewards *into) {
+    ORW_LOCAL(orw_samples_free_rows) orw_sheet *sheet = NULL;
+    ORW_LOCAL(orw_samples_free) orw_samples images = {0};
+    ORW_CALL(orw_samples_read_rows(path, &sheet));
+    if (!sheet) ORW_CALL(orw_samples_read(path, &images));
+    const float *values = images.reward;
+    for (int i = 0; sheet && i < sheet->extras; i++)
+        if (strcmp(sheet->extra_names[i], "reward") == 0) values = sheet->extra[i];
+    const int count = sheet ? sheet->count : images.count;
+    into->values = calloc((size_t)count + 1, sizeof(float));
+    if (!into->values) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
+    for (int i = 0; values && i < count; i++)
+        if (isfinite(values[i])) into->values[into->count++] = values[i];
+    gsl_sort_float(into->values, 1, into->count);
+    return ORW_OK;
+}
+
+/* Mann and Whitney's U as a probability: ties count half. */
+static double win_rate(const rewards *before, const rewards *after) {
+    size_t below = 0, not_above = 0;
+    double wins = 0;
+    for (size_t i = 0; i < after->count; i++) {
+        while (below < before->count && before->values[below] < after->values[i]) below++;
+        while (not_above < before->count && before->values[not_above] <= after->values[i]) not_above++;
+        wins += (double)(below + not_above) / 2;
+    }
+    return wins / (double)before->count / (double)after->count;
+}
+
+static void print_change(const char *name, double before, double after) {
+    int digits = 4;
+    while (digits < 8 && before != after && fabs(after - before) < fabs(before) * pow(10, 2 - digits)) digits++;
+    printf("%-15s%.*g before, %.*g after\n", name, digits, before + 0.0, digits, after + 0.0); /* + 0.0: no -0 */
+}
+
+static void print_rewards(const rewards *before, const rewards *after, double sign) {
+    const size_t m = before->count, n = after->count;
+    if (m == 0 || n == 0) {
+        printf("%-15s%zu samples got a score before, %zu after\n", "reward", m, n);
+        return;
+    }
+    print_change("mean reward", sign * gsl_stats_float_mean(before->values, 1, m),
+                 sign * gsl_stats_float_mean(after->values, 1, n));
+    print_change("median reward", sign * gsl_stats_float_median_from_sorted_data(before->values, 1, m),
+                 sign * gsl_stats_float_median_from_sorted_data(after->values, 1, n));
+    const double wins = win_rate(before, after), error = sqrt((double)(m + n + 1) / (12 * (double)m * (double)n));
+    printf("%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n", "win rate",
+           100 * wins, n);
+    if (wins < 0.5 + 2 * error)
+        printf("%-15sThe model has learnt nothing that chance could not explain. Try more --calls, or a smoother "
+               "reward.\n",
+               "");
+}
+
+static orw_status print_diversity(const tune_run *run) {
+    ORW_LOCAL(orw_cli_table_free) cli_table table = {0};
+    int column = 0;
+    const char *path = ORW_FORMAT("%s/run.h5", run->folder);
+    ORW_CALL(orw_cli_table_read(path, "evaluation", &table));
+    ORW_CALL(orw_cli_table_column(&table, "pairwise_variance", &column));
+    if (table.rows == 0 || !(table.values[column] > 0)) return ORW_OK;
+    printf("%-15sthe samples have %.0f%% of the base model's variance\n", "diversity",
+           100 * table.values[(table.rows - 1) * table.columns + column] / table.values[column]);
+    return ORW_OK;
+}
+
+static orw_status print_calls(const tune_settings *settings, const tune_run *run) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    ORW_CALL(orw_dictionary_create(&about));
+    if (settings->table) ORW_CALL(orw_cli_provenance(ORW_FORMAT("%s/policy.h5", run->folder), about));
+    const char *best = orw_dictionary_get(about, "best_reward"), *calls = orw_dictionary_get(about, "reward_calls");
+    if (best) printf("%-15s%s\n", "best design", best);
+    printf("%-15s%s\n", "reward calls",
+           calls ? calls
+                 : ORW_FORMAT("%ld%s", settings->calls, run->resumed ? ", and some again for each restart" : ""));
+    return ORW_OK;
+}
+
+orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run) {
+    ORW_LOCAL(free_rewards) rewards before = {0}, after = {0};
+    ORW_CALL(read_rewards(ORW_FORMAT("%s/../base/samples/final.h5", run->folder), &before));
+    ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->folder), &after));
+    putchar('\n');
+    print_rewards(&before, &after, request->minimise ? -1 : 1);
+    ORW_CALL(print_diversity(run));
+    ORW_CALL(print_calls(settings, run));
+    printf("%-15s%s/%s, beside policy.h5, samples.h5 and report.html\n", "results", request->out,
+           settings->table ? "best.csv" : "before-after.png");
+    return ORW_OK;
+}

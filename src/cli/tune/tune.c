@@ -1,0 +1,173 @@
+/* tune.c - `orw tune`: fine-tunes a model, a folder of pictures or a table for a reward, without any settings. */
+#include <errno.h>
+#include <sched.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "orw/private/driver.h"
+#include "tune.h"
+
+static const char usage[] =
+    "usage: orw tune MODEL|FOLDER|TABLE REWARD --out DIR [OPTION...]\n"
+    "Fine-tunes a model for a reward of any scale. A folder of pictures or a table of designs first gets a model.\n"
+    "REWARD is a Python file with a function `reward`, FILE.py:FUNCTION, or any value of the key reward.\n"
+    "The same command resumes an interrupted run, and a larger --calls continues a finished one.\n"
+    "\n"
+    "  --out DIR            gets policy.h5, samples.h5, best.csv or before-after.png, report.html and tune.conf\n"
+    "  --calls N            score at most N samples (default: depends on the model, and is printed)\n"
+    "  --minimise           a smaller reward is better\n"
+    "  --text TEXT          in place of REWARD: what the pictures should show, as SigLIP judges it\n"
+    "  --alpha A            a fixed strength of the regulariser; a larger one stays nearer the base model\n"
+    "  --seed S             the seed of fine-tuning (default 1)\n"
+    "  --fix CONSTRAINT     fix or bound a column: age=28, cement=200..400, 'water<=180'; may be repeated\n"
+    "  --type COLUMN=TYPE   correct a column's type: real, integer, log, levels, category, id; may be repeated\n"
+    "  --scores COLUMN      this column has the rewards of the table's own rows\n"
+    "  --control            repeat the run without the reward, for as many calls again; the report compares the two\n"
+    "  --jobs N             use N cores (default: all)\n"
+    "  --prepare            print the cost and write tune.conf, for `orw submit`; run nothing\n"
+    "  --set KEY=VALUE      override any key; may be repeated\n";
+
+static int available_cores(void) {
+    cpu_set_t cores;
+    return sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
+}
+
+/* The output of `orw run QUESTION`. The keys go on its command line, since nothing is written before they are known to
+ * be valid. */
+static int ask(const tune_request *request, const tune_settings *settings, const tune_run *run, const char *question,
+               char **answer) {
+    enum { FIXED = 6 };
+    const int keys = orw_dictionary_size(settings->keys);
+    const char *const fixed[FIXED] = {run->orw, "run", settings->defaults, "--out", request->out, question};
+    ORW_LOCAL(orw_free) char *texts = malloc((size_t)keys * ORW_FORMATTED);
+    ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + 1), sizeof *command);
+    if (!texts || !command) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
+    memcpy(command, fixed, sizeof fixed);
+    for (int i = 0; i < keys; i++) {
+        const char *key, *value;
+        orw_dictionary_at(settings->keys, i, &key, &value);
+        command[FIXED + i] = orw_format(texts + (size_t)i * ORW_FORMATTED, "--set=%s=%s", key, value);
+    }
+    return orw_jobs_capture(command, answer);
+}
+
+static int find_run(const tune_request *request, const tune_settings *settings, tune_run *run) {
+    ORW_LOCAL(orw_free) char *list = NULL;
+    char state[16], folder[256], more;
+    const int status = ask(request, settings, run, "--list", &list);
+    if (status != 0) return status;
+    if (sscanf(list, "%*[^\n] %*s %*s %15s %255s%*[^\n] %c", state, folder, &more) != 2)
+        return orw_cli_status(orw_error(ORW_ERR_INPUT, "orw tune: expected one run, with one --alpha and one --seed; "
+                                                       "`orw run` makes several"));
+    snprintf(run->folder, sizeof run->folder, "%s/%s/runs/%s", request->out,
+             orw_dictionary_get(settings->keys, "experiment.name"), folder);
+    run->complete = strcmp(state, "complete") == 0;
+    run->resumed = strcmp(state, "interrupted") == 0;
+    return 0;
+}
+
+static int print_cost(const tune_request *request, const tune_settings *settings, const tune_run *run) {
+    ORW_LOCAL(orw_free) char *table = NULL;
+    const int status = ask(request, settings, run, "--cost", &table);
+    if (status != 0) return status;
+    double seconds = 0, untimed_calls = 0;
+    for (const char *line = table; (line = strchr(line, '\n')); line++) {
+        double divided, repeated, untimed;
+        if (sscanf(line, "%*s %lf %lf %*s %*s %*s %lf", &divided, &repeated, &untimed) != 3) continue;
+        seconds += divided + repeated;
+        untimed_calls += untimed;
+    }
+    orw_log("cost: %ld reward calls, and about %s%s%s", settings->calls,
+            seconds < 120 ? ORW_FORMAT("%.0f core-seconds", seconds + 0.5)
+                          : ORW_FORMAT("%.0f core-minutes", seconds / 60),
+            untimed_calls > 0 ? " besides the reward's own time" : "",
+            request->control ? "; the control costs as much again" : "");
+    return 0;
+}
+
+/* --extend refuses any other change, which a finished run answers by starting again. */
+static bool only_length_differs(const tune_settings *settings, const orw_dictionary *previous) {
+    if (orw_dictionary_size(previous) != orw_dictionary_size(settings->keys)) return false;
+    for (int i = 0; i < orw_dictionary_size(previous); i++) {
+        const char *key, *value;
+        orw_dictionary_at(previous, i, &key, &value);
+        const char *now = orw_dictionary_get(settings->keys, key);
+        if (!now || (strcmp(now, value) != 0) != (strcmp(key, settings->length_key) == 0)) return false;
+    }
+    return true;
+}
+
+static int start_run(const tune_request *request, const tune_run *run, const char *path) {
+    const char *command[8] = {run->orw, "run", path, "--out", request->out}, **option = command + 5;
+    if (run->resumed) *option++ = "--extend";
+    if (request->control) *option = "--control";
+    if (!request->prepare) return orw_jobs_run(&(orw_jobs){command, request->jobs, request->out, false});
+    printf("orw submit '%s' --out '%s'%s\n", path, request->out, request->control ? " --control" : "");
+    return 0;
+}
+
+/* After an error, tune.conf still describes the files beside it. */
+static int configure_and_run(const tune_request *request, const tune_settings *settings, tune_run *run) {
+    const char *path = ORW_FORMAT("%s/tune.conf", request->out);
+    const bool had_folder = orw_file_exists(request->out), had_file = orw_file_exists(path);
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *previous = NULL;
+    orw_status status = orw_dictionary_create(&previous);
+    if (status == ORW_OK) status = orw_make_directories(request->out);
+    if (status == ORW_OK && had_file) status = orw_tune_read_keys(path, previous);
+    if (status == ORW_OK) status = orw_tune_write_keys(path, settings->keys);
+    if (status != ORW_OK) return orw_cli_status(status);
+    run->resumed |= only_length_differs(settings, previous);
+    const int exit_status = start_run(request, run, path);
+    if (exit_status != ORW_EXIT_ERROR) return exit_status;
+    if (had_file)
+        orw_tune_write_keys(path, previous);
+    else if (unlink(path) == 0 && !had_folder)
+        rmdir(request->out); /* if it is empty */
+    return exit_status;
+}
+
+static int tune(const tune_request *request, tune_settings *settings) {
+    ORW_LOCAL(orw_free) char *orw = realpath("/proc/self/exe", NULL);
+    if (!orw) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "/proc/self/exe: %s", strerror(errno)));
+    if (!request->out || !*request->out)
+        return orw_cli_status(orw_error(ORW_ERR_INPUT, "orw tune: found no --out, expected a folder for the results"));
+    tune_run run = {.orw = orw};
+    const orw_status chosen = orw_tune_choose_settings(request, settings);
+    int status = chosen == ORW_STOPPED ? ORW_EXIT_STOPPED : orw_cli_status(chosen);
+    if (status == 0) status = find_run(request, settings, &run);
+    if (status == 0 && !run.complete) status = print_cost(request, settings, &run);
+    if (status == 0) status = configure_and_run(request, settings, &run);
+    if (status != 0 || request->prepare) return status;
+    status = orw_tune_write_outputs(request, settings, &run);
+    return status != 0 ? status : orw_cli_status(orw_tune_print_summary(request, settings, &run));
+}
+
+int orw_cli_tune(int argc, char **argv) {
+    tune_request request = {.jobs = available_cores()};
+    const orw_cli_option options[] = {{"--out", ORW_CLI_TEXT, &request.out, 0, 0},
+                                      {"--calls", ORW_CLI_INT, &request.calls, 1, 1000000000},
+                                      {"--minimise", ORW_CLI_SWITCH, &request.minimise, 0, 0},
+                                      {"--minimize", ORW_CLI_SWITCH, &request.minimise, 0, 0},
+                                      {"--text", ORW_CLI_TEXT, &request.text, 0, 0},
+                                      {"--alpha", ORW_CLI_TEXT, &request.alpha, 0, 0},
+                                      {"--seed", ORW_CLI_TEXT, &request.seed, 0, 0},
+                                      {"--fix", ORW_CLI_TEXTS, &request.fix, 0, 0},
+                                      {"--type", ORW_CLI_TEXTS, &request.types, 0, 0},
+                                      {"--scores", ORW_CLI_TEXT, &request.scores, 0, 0},
+                                      {"--control", ORW_CLI_SWITCH, &request.control, 0, 0},
+                                      {"--jobs", ORW_CLI_INT, &request.jobs, 1, 1 << 16},
+                                      {"--prepare", ORW_CLI_SWITCH, &request.prepare, 0, 0},
+                                      {"--set", ORW_CLI_TEXTS, &request.set, 0, 0},
+                                      {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    orw_cli_operands operands;
+    if (orw_cli_help(argc, argv, usage)) return 0;
+    const orw_status status = orw_cli_read(argc, argv, usage, options, 1, 2, &operands);
+    if (status != ORW_OK) return orw_cli_status(status);
+    request.source = operands.words[0];
+    request.reward = operands.count > 1 ? operands.words[1] : NULL;
+    tune_settings settings = {.keys = NULL};
+    const int exit_status = tune(&request, &settings);
+    orw_dictionary_destroy(&settings.keys);
+    return exit_status;
+}

@@ -1,0 +1,49 @@
+/* tune.h - the parts of `orw tune`, which writes a configuration, has `orw run` run it, and collects the results. */
+#ifndef ORW_CLI_TUNE_H
+#define ORW_CLI_TUNE_H
+
+#include "../cli.h"
+#include "orw/local.h"
+
+/* The command line. Texts that were not given are NULL. */
+typedef struct tune_request {
+    const char *source, *reward, *out;
+    const char *text, *alpha, *seed, *scores;
+    orw_cli_texts set, fix, types;
+    int calls; /* 0: the default */
+    int jobs;
+    bool minimise, control, prepare;
+} tune_request;
+
+/* The keys of a configuration, by their full names. */
+typedef struct tune_settings {
+    orw_dictionary *keys;
+    char defaults[ORW_FORMATTED]; /* the file that they start from */
+    bool table;                   /* the samples are designs */
+    const char *length_key;       /* the one key that a larger budget changes */
+    long calls;                   /* of the reward, in a run that is not interrupted */
+} tune_settings;
+
+/* The run that the settings describe. */
+typedef struct tune_run {
+    const char *orw;         /* this program */
+    char folder[ORW_OUTPUT]; /* its results */
+    bool complete;
+    bool resumed; /* it starts from a checkpoint, or from the end of a shorter run */
+} tune_run;
+
+/* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
+orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings);
+
+/* keys.c: configuration files as dictionaries. `orw run` checks names and values. */
+orw_status orw_tune_read_keys(const char *path, orw_dictionary *keys);
+orw_status orw_tune_assign_keys(const orw_cli_texts *assignments, orw_dictionary *keys);
+orw_status orw_tune_write_keys(const char *path, const orw_dictionary *keys);
+
+/* outputs.c: the files at the top of --out. Returns an exit status, and has printed any error. */
+int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, const tune_run *run);
+
+/* summary.c: what the run has achieved, on standard output. */
+orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run);
+
+#endif
