@@ -15,7 +15,7 @@ for page in section rewards.md; do
     [ "$(wc -l < commands)" -ge 2 ]
     report $? "$(basename "$page") has commands"
     while read -r line; do
-        case $line in *'run examples/table.conf'*) line="$line --set pretrain.updates=300 --set finetune.rounds=2" ;; esac # experiments/table.t checks its result
+        case $line in *'orw tune '*) continue ;; esac # cli/tune.t runs these
         run sh -c "$line"
         is "$status" 0 "$line" || tap_show stderr "$err"
     done < commands

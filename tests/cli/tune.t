@@ -1,0 +1,81 @@
+# shellcheck shell=sh
+# tune.t - orw tune: README's commands on small budgets, the summary against the reward's own log, continuing, and refusals.
+. "$ORW_ROOT/tests/tap.sh"
+has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
+ln -s "$BUILD" build
+ln -s "$ORW_ROOT/examples" examples
+orw=$BUILD/bin/orw
+small='--set finetune.batch=32 --set finetune.minibatch=16 --set evaluate.count=32 --set solver.steps=2 --set finetune.final_share=1'
+readme() { sh -c "$(grep "^build/bin/orw tune $1" "$ORW_ROOT/README.md") $2"; }
+policy() { "$orw" info "$1" | grep 'parameters@xxh64' || echo "none in $1"; }
+summary() { sed -n "s/^$1  *//p" tap.out; }
+cat > mine.py << 'END'
+def reward(images):
+    ink = (images > 0).sum(axis=(1, 2, 3))
+    with open("calls", "a") as log:
+        log.write("".join(f"{value}\n" for value in ink))
+    return ink
+END
+
+run readme digits-latent "$small --minimise --calls 500 --jobs 1"
+is "$status" 0 "a model and a Python file" || tap_show stderr "$err"
+for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/mine/$file" "$file is at the top"; done
+if command -v gnuplot > /dev/null; then exists results/mine/report.html "and the report"; fi
+is "$(summary 'reward calls') $(wc -l < calls)" "482 482" "every call is counted, and another round would exceed the budget"
+sed -n 3,34p calls > before
+tail -n 32 calls > after
+mean() { awk '{ sum += $1 } END { printf "%.4g", sum / NR }' "$1"; }
+is "$(summary 'mean reward')" "$(mean before) before, $(mean after) after" "the summary has the reward's own sign and values"
+wins=$(awk 'NR == FNR { b[NR] = $1; next } { for (i in b) w += ($1 < b[i]) + ($1 == b[i]) / 2 } END { printf "%.0f", 100 * w / 32 / 32 }' before after)
+like "$(summary 'win rate')" " $wins%" "the win rate is that of all pairs"
+run test "$wins" -gt 60
+is "$status" 0 "and --minimise has lowered the reward"
+
+# From here on the report fails, which saves its time.
+mkdir broken
+ln -s /bin/false broken/bash
+PATH=$PWD/broken:$PATH
+run readme digits-latent "$small --minimise --calls 600 --jobs 2"
+like "$status $err" 'at round 12' "a larger budget continues the run"
+is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
+run "$orw" run results/mine/tune.conf --out again
+is "$(policy again/tune/runs/orw-alpha0.1-seed1/policy.h5)" "$(policy results/mine/policy.h5)" "orw run on one rank makes the same model of tune.conf"
+
+cp results/mine/tune.conf kept.conf
+run readme digits-latent "$small --minimise --calls 300"
+is "$status $(cmp kept.conf results/mine/tune.conf)" "2 " "a smaller budget is refused, and tune.conf stays"
+echo 'def reward(images): return 0 * images.sum(axis=(1, 2, 3))' > mine.py
+run readme digits-latent "$small --minimise --calls 600 --jobs 1"
+like "$out" 'learnt nothing' "an edited reward starts again, and a constant one teaches nothing"
+
+run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1"
+is "$status $(head -n 1 results/beams/best.csv)" "0 width_mm,height_mm,web_mm,flange_mm,reward" "a table gives best.csv"
+is "$(awk -F, 'NR > 1 && ($1 != 150 || $3 > 9)' results/beams/best.csv)" "" "which obeys both constraints"
+is "$(summary 'reward calls')" 60 "its calls are reported"
+like "$("$orw" info results/beams/samples.h5)" 'rows.*1000' "and there are fresh draws"
+
+"$orw" export --images 'photos/' sprites:1:40 2> /dev/null
+cp mine.py "it's #1.py"
+run "$orw" tune photos "it's #1.py" --out folder --prepare --set pretrain.batch=8 --set autoencoder.batch=8
+like "$out" '^orw submit .folder/tune.conf' "--prepare prints what to submit"
+like "$(cat folder/tune.conf)" '^data.set = folder:photos$' "a folder goes before a model of the same name"
+run "$orw" run folder/tune.conf --out folder --cost
+is "$status $(ls folder)" "0 tune.conf" "an odd file name survives in tune.conf, and nothing has run"
+
+fails 'calls.*at least' "too small a budget" "$orw" tune digits-latent mine.py --out bad --calls 100
+fails 'nowhere.csv' "a missing table" "$orw" tune nowhere.csv mine.py --out bad
+fails 'depth' "an unknown column" "$orw" tune examples/beams.csv examples/beams.py --out bad --fix depth=1
+fails 'fix.*table' "a constraint on pictures" "$orw" tune digits-latent mine.py --out bad --fix depth=1
+fails 'one run' "several seeds" "$orw" tune digits-latent mine.py --out bad --seed 1,2
+fails 'minimise' "a sum to minimise" "$orw" tune digits-latent 'brightness + jpeg_size' --out bad --minimise
+fails 'no reward' "no reward" "$orw" tune digits-latent --out bad
+run test -e bad
+is "$status" 1 "none of these has written anything"
+
+if has_python orw cloudpickle; then
+    ORW=$orw PYTHONPATH=$ORW_ROOT/python PYTHONDONTWRITEBYTECODE=1 run python3 "$ORW_ROOT/tests/python/tuning.py"
+    report "$status" "orw.tune" || tap_show stderr "$err"
+else
+    skip "the Python package is not installed: scripts/dev/python.sh does that"
+fi
+done_testing
