@@ -17,11 +17,11 @@ def reward(images):
     return ink
 END
 
-run readme digits-latent "$small --minimise --calls 500 --jobs 1"
+run readme digits-latent "$small --minimise --calls 530 --jobs 2"
 is "$status" 0 "a model and a Python file" || tap_show stderr "$err"
 for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/mine/$file" "$file is at the top"; done
 if command -v gnuplot > /dev/null; then exists results/mine/report.html "and the report"; fi
-is "$(summary 'reward calls') $(wc -l < calls)" "482 482" "every call is counted, and another round would exceed the budget"
+is "$(summary 'reward calls') $(wc -l < calls)" "at most 514 514" "every call is counted, and another round would exceed the budget"
 sed -n 3,34p calls > before
 tail -n 32 calls > after
 mean() { awk '{ sum += $1 } END { printf "%.4g", sum / NR }' "$1"; }
@@ -35,7 +35,7 @@ is "$status" 0 "and --minimise has lowered the reward"
 mkdir broken
 ln -s /bin/false broken/bash
 PATH=$PWD/broken:$PATH
-run readme digits-latent "$small --minimise --calls 600 --jobs 2"
+run readme digits-latent "$small --minimise --calls 600 --jobs 1"
 like "$status $err" 'at round 12' "a larger budget continues the run"
 is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
 run "$orw" run results/mine/tune.conf --out again

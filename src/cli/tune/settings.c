@@ -2,6 +2,7 @@
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "../table.h"
 #include "orw/diffusion.h"
@@ -145,14 +146,16 @@ static orw_status set_table_budget(int asked, tune_settings *settings) {
 }
 
 typedef struct schedule {
-    int batch, evaluate_count, evaluate_every;
+    int batch, evaluate_count, evaluate_every, piece;
 } schedule;
 
-/* A reward is tried on two images. The base model is evaluated, and the run at its start, in intervals and at its
- * end. */
+/* An upper bound on any number of ranks. A reward is tried on two images. The base model is evaluated, and the run in
+ * intervals and at its end. On several ranks, both score a few pieces twice (loop/pieces.c). */
 static long calls_in(const schedule *s, long rounds) {
-    const long evaluations = 2 + (rounds + s->evaluate_every - 1) / s->evaluate_every;
-    return 2 + rounds * s->batch + evaluations * s->evaluate_count;
+    const long evaluations = 1 + (rounds + s->evaluate_every - 1) / s->evaluate_every;
+    const long repeated = MAX(2L * s->piece, 32L + s->piece);
+    return 2 + rounds * s->batch + evaluations * s->evaluate_count + MIN(repeated, s->evaluate_count) +
+           MIN(repeated, s->batch);
 }
 
 static orw_status read_positive(const orw_dictionary *keys, const char *key, int *value) {
@@ -168,6 +171,7 @@ static orw_status set_image_budget(int asked, tune_settings *settings) {
     ORW_CALL(read_positive(settings->keys, "finetune.batch", &s.batch));
     ORW_CALL(read_positive(settings->keys, "evaluate.count", &s.evaluate_count));
     ORW_CALL(read_positive(settings->keys, "evaluate.every", &s.evaluate_every));
+    ORW_CALL(read_positive(settings->keys, "reward.piece", &s.piece));
     ORW_CALL(read_positive(settings->keys, settings->length_key, &rounds));
     if (asked && asked < calls_in(&s, FEWEST_ROUNDS))
         return orw_error(ORW_ERR_INPUT,

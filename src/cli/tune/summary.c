@@ -91,8 +91,9 @@ static orw_status print_calls(const tune_settings *settings, const tune_run *run
     const char *best = orw_dictionary_get(about, "best_reward"), *calls = orw_dictionary_get(about, "reward_calls");
     if (best) printf("%-15s%s\n", "best design", best);
     printf("%-15s%s\n", "reward calls",
-           calls ? calls
-                 : ORW_FORMAT("%ld%s", settings->calls, run->resumed ? ", and some again for each restart" : ""));
+           calls
+               ? calls
+               : ORW_FORMAT("at most %ld%s", settings->calls, run->resumed ? ", and some again for each restart" : ""));
     return ORW_OK;
 }
 

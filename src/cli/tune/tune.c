@@ -78,7 +78,7 @@ static int print_cost(const tune_request *request, const tune_settings *settings
         seconds += divided + repeated;
         untimed_calls += untimed;
     }
-    orw_log("cost: %ld reward calls, and about %s%s%s", settings->calls,
+    orw_log("cost: at most %ld reward calls, and about %s%s%s", settings->calls,
             seconds < 120 ? ORW_FORMAT("%.0f core-seconds", seconds + 0.5)
                           : ORW_FORMAT("%.0f core-minutes", seconds / 60),
             untimed_calls > 0 ? " besides the reward's own time" : "",

@@ -21,7 +21,7 @@ typedef struct tune_settings {
     char defaults[ORW_FORMATTED]; /* the file that they start from */
     bool table;                   /* the samples are designs */
     const char *length_key;       /* the one key that a larger budget changes */
-    long calls;                   /* of the reward, in a run that is not interrupted */
+    long calls;                   /* of the reward, at most, in a run that is not interrupted */
 } tune_settings;
 
 /* The run that the settings describe. */
