@@ -73,6 +73,12 @@ void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purp
     set->batch->round = round;
 }
 
+bool orw_all_finite(const float *x, size_t count) {
+    float zero = 0;
+    for (size_t i = 0; i < count; i++) zero += 0 * x[i]; /* NaN as soon as one is NaN or infinite */
+    return zero == 0;
+}
+
 float *orw_sample_at(const orw_sample_set *set, int first) {
     return orw_pool_rows(set->x1) + (size_t)first * set->batch->D;
 }

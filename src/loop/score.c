@@ -10,12 +10,6 @@
 #include "orw/private/context.h"
 #include "orw/private/score_cache.h"
 
-bool orw_all_finite(const float *x, size_t count) {
-    float zero = 0;
-    for (size_t i = 0; i < count; i++) zero += 0 * x[i]; /* NaN as soon as one is NaN or infinite */
-    return zero == 0;
-}
-
 /* The part that makes a sample's reward what it is. */
 static const char *blamed(const orw_rewards *rewards, const orw_batch *batch, int i) {
     if (rewards->trained == 1) return rewards->part[0].reward->name;

@@ -51,8 +51,8 @@ orw_status orw_scores_open(orw_experiment *self) {
                          orw_budget_calls(config));
     ORW_CALL(orw_budget_trial_calls(config, &calls));
     ORW_CALL(choose_trial(self, context, calls));
-    ORW_CALL(orw_score_cache_create(ORW_FORMAT("%s/scores", self->program->output), config, sample_size(self),
-                                    &context->score_cache));
+    ORW_CALL(orw_rewards_create_cache(ORW_FORMAT("%s/scores", self->program->output), config, sample_size(self),
+                                      &context->score_cache));
     return self->program->only_looks ? ORW_OK : orw_score_cache_load(context->score_cache);
 }
 

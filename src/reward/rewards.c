@@ -8,6 +8,8 @@
 #include "even_digit.h"
 #include "expression.h"
 #include "orw/local.h"
+#include "orw/private/context.h"
+#include "orw/private/score_cache.h"
 #include "worker.h"
 
 const orw_option orw_rewards_options[] = {
@@ -193,6 +195,22 @@ bool orw_rewards_are_dealt(const orw_config *config) {
     return orw_config_has(config, "reward") &&
            orw_reward_cut("reward", orw_config_text(config, "reward"), false, terms, &count) == ORW_OK &&
            is_asked_for("python", terms, count);
+}
+
+orw_status orw_rewards_create_cache(const char *folder, const orw_config *config, size_t size,
+                                    orw_score_cache **cache) {
+    const orw_context *context = orw_context_of(config);
+    orw_reward_term terms[2 * ORW_MOST_REWARDS] = {0};
+    const char *arguments[ORW_MOST_REWARDS];
+    int count;
+    ORW_CALL(orw_reward_cut("reward", orw_config_text(config, "reward"), false, terms, &count));
+    if (count > 1 && context && context->given.count)
+        return orw_error(ORW_ERR_INPUT, "data.scores: found a sum of %d rewards, expected the one that gave the scores",
+                         count);
+    ORW_CALL(
+        orw_reward_cut("evaluate.rewards", orw_config_text(config, "evaluate.rewards"), true, terms + count, &count));
+    for (int p = 0; p < ORW_MOST_REWARDS; p++) arguments[p] = terms[p].argument;
+    return orw_score_cache_create(folder, config, size, arguments, cache);
 }
 
 orw_status orw_rewards_share(orw_comm *comm, const orw_reward_host *host) {

@@ -12,7 +12,6 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "expression.h"
 #include "orw/local.h"
 #include "orw/private/context.h"
 
@@ -25,7 +24,7 @@ struct orw_score_cache {
     char folder[ORW_FORMATTED], file[ORW_FORMATTED];
     size_t size;
     uint64_t seed; /* of digests: what all rewards depend on */
-    orw_reward_term terms[2 * ORW_MOST_REWARDS];
+    char arguments[ORW_MOST_REWARDS][ORW_REWARD_ARGUMENT];
     void *tree;
 };
 
@@ -33,23 +32,19 @@ static uint64_t add_text(uint64_t digest, const char *text) {
     return text ? orw_digest(text, strlen(text), digest) : digest;
 }
 
-orw_status orw_score_cache_create(const char *folder, const orw_config *config, size_t size, orw_score_cache **cache) {
+orw_status orw_score_cache_create(const char *folder, const orw_config *config, size_t size,
+                                  const char *const arguments[ORW_MOST_REWARDS], orw_score_cache **cache) {
     ORW_LOCAL(orw_free) orw_score_cache *self = calloc(1, sizeof *self);
     const orw_context *context = orw_context_of(config);
     uint64_t name;
-    int count;
     if (!self || getentropy(&name, sizeof name) != 0)
         return orw_error(ORW_ERR_SYSTEM, "%s: cannot keep scores: %s", folder, strerror(errno));
     orw_format(self->folder, "%s", folder);
     orw_format(self->file, "%s/%016" PRIx64 ".tsv", folder, name);
     self->size = size;
     self->seed = add_text(add_text(0, orw_config_raw(config, "python.interpreter")), context ? context->columns : NULL);
-    ORW_CALL(orw_reward_cut("reward", orw_config_text(config, "reward"), false, self->terms, &count));
-    if (count > 1 && context && context->given.count)
-        return orw_error(ORW_ERR_INPUT, "data.scores: found a sum of %d rewards, expected the one that gave the scores",
-                         count);
-    ORW_CALL(orw_reward_cut("evaluate.rewards", orw_config_text(config, "evaluate.rewards"), true, self->terms + count,
-                            &count));
+    for (int p = 0; p < ORW_MOST_REWARDS; p++)
+        snprintf(self->arguments[p], sizeof *self->arguments, "%s", arguments[p]);
     *cache = self;
     self = NULL;
     return ORW_OK;
@@ -72,7 +67,7 @@ uint64_t orw_score_cache_key(const orw_score_cache *cache, const orw_reward *rew
 }
 
 uint64_t orw_score_cache_part_key(const orw_score_cache *cache, const orw_rewards *rewards, int part) {
-    return orw_score_cache_key(cache, rewards->part[part].reward, cache->terms[part].argument);
+    return orw_score_cache_key(cache, rewards->part[part].reward, cache->arguments[part]);
 }
 
 /* ---------------------------------------------------------------- in memory ------------------------------------- */
@@ -160,7 +155,7 @@ orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw
         entry *const *known = tfind(&wanted, &cache->tree, compare_entries);
         if (!known) {
             const double began = orw_seconds();
-            ORW_CALL(orw_reward_score(reward, tape, &one, &wanted.score));
+            ORW_CALL(reward->score(reward, tape, &one, &wanted.score));
             ORW_CALL(append(cache, wanted, one.x, orw_seconds() - began > slow));
             ORW_CALL(insert(cache, wanted));
         }

@@ -14,7 +14,7 @@ awk '{ sub(/^.*\/obj\//, "", $1); sub(/\.o:$/, "", $1) }
     $3 != "U" { of[$2] = $1; next }
     { user[++uses] = $1; used[uses] = $2 }
     END { for (i = 1; i <= uses; i++) if (used[i] in of && of[used[i]] != user[i]) print user[i], of[used[i]] }' symbols > needs
-like "$(cat needs)" '^src/loop/finetune src/loop/draw$' "the loop needs its steps"
+like "$(cat needs)" '^src/loop/finetune src/loop/round$' "the loop needs its steps"
 run tsort needs
 is "$err" "" "no file needs one that needs it"
 done_testing

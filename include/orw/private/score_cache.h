@@ -8,7 +8,10 @@
 typedef struct orw_score_cache orw_score_cache;
 
 /* For the rewards that `config` names, on samples of `size` numbers. It is empty, and the folder is not made yet. */
-orw_status orw_score_cache_create(const char *folder, const orw_config *config, size_t size, orw_score_cache **cache);
+orw_status orw_rewards_create_cache(const char *folder, const orw_config *config, size_t size, orw_score_cache **cache);
+/* The same, given the argument of each reward, and "" beyond the last. */
+orw_status orw_score_cache_create(const char *folder, const orw_config *config, size_t size,
+                                  const char *const arguments[ORW_MOST_REWARDS], orw_score_cache **cache);
 void orw_score_cache_destroy(orw_score_cache **cache);
 orw_score_cache *orw_score_cache_of(const orw_config *config); /* that of its context; NULL: there is none */
 orw_status orw_score_cache_load(orw_score_cache *cache);       /* adds the files; damaged lines are left out */
