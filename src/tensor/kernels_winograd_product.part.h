@@ -78,10 +78,10 @@ static void winograd_product(const struct orw_tile_product *p, const float *v, c
 /* One number of all tiles as [block][tile][16], for the microkernels of the direct convolution: tiles are their pixels,
  * blocks of channels their taps. */
 static void gather_number(const float *number, int count, int channels, float *dense) {
-    for (int i = 0; i < orw_blocks(channels) * count; i++, dense += ORW_BLOCK)
-        UNROLL(4)
-        for (int part = 0; part < ORW_BLOCK; part += WIDTH)
-            store(dense + part, load(number + (size_t)i * ORW_TILE_FLOATS + part));
+    for (int i = 0; i < orw_blocks(channels) * count; i++, dense += ORW_BLOCK) {
+        const float *from = number + (size_t)i * ORW_TILE_FLOATS;
+        UNROLL(4) for (int part = 0; part < ORW_BLOCK; part += WIDTH) store(dense + part, load(from + part));
+    }
 }
 
 static void winograd_weights_product(const struct orw_tile_product *p, const float *v, const float *m, float *u,
