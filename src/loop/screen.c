@@ -33,7 +33,7 @@ static double matern32(const process *self, double apart) {
 }
 
 static void take_samples(process *self, const orw_archive *archive) {
-    float reward[MOST];
+    float reward[MOST] = {0};
     self->D = archive->D;
     for (int rank = 0; rank < archive->count; rank++) {
         const int i = archive->order[rank];

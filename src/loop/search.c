@@ -55,6 +55,15 @@ static orw_status add(orw_search *self, const float *sample, float reward) {
     return orw_archive_add(&self->archive, sample, x, reward);
 }
 
+static orw_status append_history(orw_search *self, const float *sample, float reward) {
+    const double head[NUMBERS] = {[ROUND] = (double)self->last_new, [REWARD] = reward};
+    for (size_t k = 0; k < NUMBERS + self->archive.size; k++) {
+        const double value = k < NUMBERS ? head[k] : sample[k - NUMBERS];
+        ORW_CALL(orw_table_append(self->history, &value));
+    }
+    return ORW_OK;
+}
+
 /* A round that was interrupted adds its samples again. */
 static orw_status restore_history(orw_search *self, int64_t rounds) {
     const int64_t size = (int64_t)self->archive.size;
@@ -104,9 +113,7 @@ orw_status orw_search_add(orw_finetune_state *state, const orw_sample_set *score
         if (orw_archive_has(&self->archive, sample)) continue;
         ORW_CALL(add(self, sample, reward));
         self->last_new = state->round + (scored->purpose == ORW_PURPOSE_DRAW);
-        ORW_CALL(orw_table_append(self->history, &(double){(double)self->last_new}));
-        ORW_CALL(orw_table_append(self->history, &(double){reward}));
-        for (size_t k = 0; k < self->archive.size; k++) ORW_CALL(orw_table_append(self->history, &(double){sample[k]}));
+        ORW_CALL(append_history(self, sample, reward));
     }
     orw_archive_sort(&self->archive);
     return orw_search_write(state, false);

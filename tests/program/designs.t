@@ -13,11 +13,9 @@ import os
 def reward(x):
     with open(os.environ["CALLS"], "a+") as log:
         log.seek(0)
-        signal, after = map(int, os.environ.get("SIGNAL", "0 -1").split())
-        if len(log.readlines()) == after:
-            os.kill(os.getppid(), signal)
-            if signal == 9:
-                os._exit(0)
+        if len(log.readlines()) == int(os.environ.get("KILL_AFTER", -1)):
+            os.kill(os.getppid(), 9)
+            os._exit(0)
         log.write("".join(f"{row.tolist()}\n" for row in x))
     if os.path.exists("broken") or x[0, 0] < -0.7:
         raise ValueError
@@ -54,10 +52,12 @@ is "$(best one | awk -F, '$1 == $4' | sort -s -t, -k4,4gr)" "$(best one | sed 1d
 is "$(best one | sed 1d | wc -l)" "$(tr -d '[' < one.calls | awk -F, '$1 >= -0.7' | wc -l)" "all designs are there, except failures"
 is "$(tail -n 8 one.calls | tr -d '[' | awk '{ sum += $1 } END { print (sum / NR > 0.4) }')" 1 "the policy has learnt from the archive"
 
-(export SIGNAL='9 31' && run designs killed)
+launcher='env KILL_AFTER=31'
+run designs killed
 is "$(calls killed)" "31 31" "a run is killed within a round"
 for file in killed/designs/scores/*; do tail -n 1 "$file" | head -c 36 > torn && cat torn >> "$file"; done
-(export SIGNAL='9 43' && run designs killed --set checkpoint.seconds=0)
+launcher='env KILL_AFTER=43'
+run designs killed --set checkpoint.seconds=0
 launcher="$ORW_MPIRUN -n 2"
 run designs killed
 launcher=
