@@ -78,3 +78,7 @@ void orw_archive_draw(const orw_archive *archive, double scale, double offset, i
         chosen[k] = order[(int)fmin(first + (u - low) / (high - low) * (end - first), end - 1)];
     }
 }
+
+void orw_archive_draw_uniform(const orw_archive *archive, double offset, int count, int *chosen) {
+    for (int k = 0; k < count; k++) chosen[k] = (int)fmin((k + offset) / count * archive->count, archive->count - 1);
+}

@@ -22,5 +22,7 @@ int orw_archive_scored(const orw_archive *archive); /* how many did not fail */
 /* Replay: chosen[count] by systematic sampling with weights exp(-rank / scale). Equal rewards share their weight, and
  * failures have none. The archive is sorted, and `offset` is uniform in (0, 1). */
 void orw_archive_draw(const orw_archive *archive, double scale, double offset, int count, int *chosen);
+/* The same with equal weights, for failures too. */
+void orw_archive_draw_uniform(const orw_archive *archive, double offset, int count, int *chosen);
 
 #endif

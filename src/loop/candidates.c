@@ -28,7 +28,7 @@ static orw_status choose(const orw_finetune_state *state) {
     int found;
     if (!x || !predicted || !chosen) return orw_error(ORW_ERR_SYSTEM, "no memory for %d candidates", count);
     ORW_CALL(encode_candidates(state, count, x));
-    if (count > batch) ORW_CALL(orw_screen_predict(&self->archive, count, x, predicted));
+    if (count > batch && !self->control) ORW_CALL(orw_screen_predict(&self->archive, count, x, predicted));
     ORW_CALL(orw_screen_choose(&self->archive, count, x, predicted,
                                orw_number_of(state->setup->place->config, "finetune.spacing"),
                                (int)fmin(batch, orw_search_calls_left(state)), chosen, &found));

@@ -128,8 +128,12 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
     const orw_batch *pool = pool_of(state);
     orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)state->optimiser->step, 0);
     if (minibatch->replay > 0) {
-        orw_archive_draw(&state->search->archive, minibatch->replay, orw_stream_uniform(&stream), minibatch->count,
-                         minibatch->chosen);
+        const orw_archive *archive = &state->search->archive;
+        const double offset = orw_stream_uniform(&stream);
+        if (state->search->control)
+            orw_archive_draw_uniform(archive, offset, minibatch->count, minibatch->chosen);
+        else
+            orw_archive_draw(archive, minibatch->replay, offset, minibatch->count, minibatch->chosen);
         for (int k = 0; k < minibatch->count; k++)
             minibatch->factor[k] = (float)pool->plan.batch / (float)minibatch->count;
         return;

@@ -14,12 +14,18 @@
 enum { ROUND, REWARD, NUMBERS }; /* a record of the history */
 enum { PATIENCE = 10 };          /* rounds without a new sample that end a run */
 
+static bool ignores_rewards(const orw_method *method) {
+    const bool uses_tau = method->weigh == orw_method_orw.weigh || method->weigh == orw_method_tilt.weigh;
+    return uses_tau ? method->tau == 0 : method->weigh == orw_method_control.weigh;
+}
+
 static orw_status create(orw_finetune_state *state) {
     static const orw_column columns[] = {{"value", "", "round, reward and numbers of each sample"}, ORW_COLUMNS_END};
     orw_search *self = state->search = calloc(1, sizeof *self);
     if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for an archive");
     self->space = orw_space_resolve((orw_space){.flow = state->setup->network});
     self->archive = (orw_archive){.size = orw_image_size(state->setup), .D = state->batch->D};
+    self->control = ignores_rewards(state->setup->method);
     self->pace = orw_pace_of(state->setup->place);
     ORW_CALL(orw_table_create("archive", columns, &self->history));
     return orw_checkpoint_add_table(state->work.checkpoint, self->history);

@@ -12,6 +12,7 @@ struct orw_search {
     orw_space space;
     orw_archive archive; /* the data's scored samples, then the trial's, then the run's */
     int given;           /* how many cost no call */
+    bool control;        /* the method ignores rewards, so replay and screening must too */
     orw_table *history;  /* for checkpoints, in one column: round, reward and numbers of each of the run's samples */
     int64_t last_new;    /* the last round that added a sample, from 1 */
     orw_pace pace;       /* of the candidates, which no checkpoint holds */

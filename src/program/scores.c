@@ -3,6 +3,7 @@
 
 #include <inttypes.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "frame.h"
 #include "orw/private/budget.h"
@@ -15,10 +16,16 @@ static size_t sample_size(const orw_experiment *self) {
     return orw_shape_size(space.kind->shape(&space));
 }
 
+static bool is_listed(const orw_score_list *list, const float *sample, size_t size) {
+    for (size_t i = 0; i < (size_t)list->count; i++)
+        if (memcmp(list->samples + i * size, sample, size * sizeof *sample) == 0) return true;
+    return false;
+}
+
 /* Copies evenly spread samples of the data. If the data have scores, a call on one of them would be wasted, so each is
- * moved half way to another. */
+ * moved half way to another. Discrete columns may need several attempts to reach a new sample. */
 static orw_status choose_trial(const orw_experiment *self, orw_context *context, int calls) {
-    enum { MOST = 64 };
+    enum { MOST = 64, ATTEMPTS = 32 };
     const orw_space space = orw_experiment_space(self);
     const orw_trial all = context->trial;
     const size_t size = sample_size(self), D = orw_dataset_vector_size(space.data);
@@ -32,9 +39,13 @@ static orw_status choose_trial(const orw_experiment *self, orw_context *context,
         float *sample = memcpy(context->tried.samples + (size_t)i * size, all.samples + one * size, size * sizeof *x);
         if (context->given.count == 0) continue;
         ORW_CALL(space.kind->encode(&space, NULL, 1, sample, x));
-        ORW_CALL(space.kind->encode(&space, NULL, 1, all.samples + (one + total / 3) % total * size, x + D));
-        for (size_t k = 0; k < D; k++) x[k] = (x[k] + x[D + k]) / 2;
-        ORW_CALL(space.kind->decode(&space, NULL, 1, x, sample));
+        for (size_t attempt = 0; attempt < ATTEMPTS; attempt++) {
+            const size_t other = (one + total / 3 + attempt) % total;
+            ORW_CALL(space.kind->encode(&space, NULL, 1, all.samples + other * size, x + D));
+            for (size_t k = 0; k < D; k++) x[k] = (x[k] + x[D + k]) / 2;
+            ORW_CALL(space.kind->decode(&space, NULL, 1, x, sample));
+            if (!is_listed(&context->given, sample, size)) break;
+        }
     }
     context->trial = (orw_trial){context->tried.samples, count < calls ? count : calls, true};
     return ORW_OK;

@@ -74,6 +74,15 @@ is "$status $(calls given)" "0 61 61" "the table's scores cost no call"
 is "$(best given | tail -n 11 | awk -F, '$4 > 1 { printf "%s ", $4 }')" "101 106 112 118 124 130 136 142 148 154 " \
     "equal rows have their mean, changed rows no score, and a minimised reward its own sign"
 
+run designs one --control --run no-reward
+before=$(calls one)
+run designs one --control --run no-reward --set 'reward=-1*python:score.py'
+is "$status $(calls one)" "0 $before" "a control chooses the same designs for the opposite reward"
+
+awk 'BEGIN { print "a,b,result"; for (i = 0; i < 49; i++) if (i % 4) print i % 7 "," int(i / 7) ",1" }' > grid.csv
+run designs grid --set data.set=table:grid.csv --set data.scores=result --stage rewards
+is "$status $(tr -d '[]' < grid.calls | awk -F, '($1 + 7 * $2) % 4' | wc -l)" "0 0" "the trial avoids designs that have a score"
+
 run designs few --set 'data.fix=a=0|1, b=1'
 is "$status $(calls few)" "0 4 4" "a run ends when there is no new design"
 
