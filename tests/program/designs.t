@@ -95,4 +95,8 @@ is "$status $(calls bad)" "2 33 33" "a reward that always fails is refused withi
 rm broken
 run designs bad --stage rewards
 is "$status" 0 "and is tried again"
+rm bad.calls
+echo '# edited' >> score.py
+run designs bad --stage rewards
+is "$status $(calls bad)" "0 10 10" "an edited reward gets no stored score"
 done_testing
