@@ -65,6 +65,7 @@ is "$status $(ls folder)" "0 tune.conf" "an odd file name survives in tune.conf,
 fails 'calls.*at least' "too small a budget" "$orw" tune digits-latent mine.py --out bad --calls 100
 fails 'nowhere.csv' "a missing table" "$orw" tune nowhere.csv mine.py --out bad
 fails 'depth' "an unknown column" "$orw" tune examples/beams.csv examples/beams.py --out bad --fix depth=1
+fails 'Design ID' "an unknown column to drop" "$orw" tune examples/beams.csv examples/beams.py --out bad --drop web_mm --drop 'Design ID'
 fails 'fix.*table' "a constraint on pictures" "$orw" tune digits-latent mine.py --out bad --fix depth=1
 fails 'one run' "several seeds" "$orw" tune digits-latent mine.py --out bad --seed 1,2
 fails 'minimise' "a sum to minimise" "$orw" tune digits-latent 'brightness + jpeg_size' --out bad --minimise

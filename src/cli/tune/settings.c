@@ -117,12 +117,17 @@ static orw_status set_options(const tune_request *request, tune_settings *settin
     orw_dictionary *keys = settings->keys;
     const char *for_tables = request->fix.count     ? "--fix"
                              : request->types.count ? "--type"
+                             : request->drop.count  ? "--drop"
                              : request->scores      ? "--scores"
                                                     : NULL;
     if (for_tables && !settings->table)
         return orw_error(ORW_ERR_INPUT, "%s: found %s, expected a table", for_tables, request->source);
     ORW_CALL(set_list(keys, "data.fix", &request->fix));
     ORW_CALL(set_list(keys, "data.types", &request->types));
+    for (int i = 0; i < request->drop.count; i++)
+        ORW_CALL(orw_dictionary_set(keys, "data.drop", "%s\"%s\"",
+                                    i ? ORW_FORMAT("%s, ", orw_dictionary_get(keys, "data.drop")) : "",
+                                    request->drop.texts[i]));
     if (request->scores) ORW_CALL(orw_dictionary_set(keys, "data.scores", "%s", request->scores));
     if (request->seed) ORW_CALL(orw_dictionary_set(keys, "run.main.seed", "%s", request->seed));
     if (request->alpha) {

@@ -53,7 +53,7 @@ static void print_change(const char *name, double before, double after) {
     printf("%-15s%.*g before, %.*g after\n", name, digits, before + 0.0, digits, after + 0.0); /* + 0.0: no -0 */
 }
 
-static void print_rewards(const rewards *before, const rewards *after, double sign) {
+static void print_rewards(const rewards *before, const rewards *after, double sign, bool table) {
     const size_t m = before->count, n = after->count;
     if (m == 0 || n == 0) {
         printf("%-15s%zu samples got a score before, %zu after\n", "reward", m, n);
@@ -67,9 +67,9 @@ static void print_rewards(const rewards *before, const rewards *after, double si
     printf("%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n", "win rate",
            100 * wins, n);
     if (wins < 0.5 + 2 * error)
-        printf("%-15sThe model has learnt nothing that chance could not explain. Try more --calls, or a smoother "
-               "reward.\n",
-               "");
+        printf("%-15s%s\n", "",
+               table ? "These few samples show no gain of the model. The search's result is best.csv."
+                     : "The model has learnt nothing beyond chance. Try more --calls, or a smoother reward.");
 }
 
 static orw_status print_diversity(const tune_run *run) {
@@ -102,7 +102,7 @@ orw_status orw_tune_print_summary(const tune_request *request, const tune_settin
     ORW_CALL(read_rewards(ORW_FORMAT("%s/../base/samples/final.h5", run->folder), &before));
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->folder), &after));
     putchar('\n');
-    print_rewards(&before, &after, request->minimise ? -1 : 1);
+    print_rewards(&before, &after, request->minimise ? -1 : 1, settings->table);
     ORW_CALL(print_diversity(run));
     ORW_CALL(print_calls(settings, run));
     printf("%-15s%s/%s, beside policy.h5, samples.h5 and report.html\n", "results", request->out,

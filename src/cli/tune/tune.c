@@ -23,6 +23,7 @@ static const char usage[] =
     "  --fix CONSTRAINT     fix or bound a column: age=28, cement=200..400, 'water<=180'; may be repeated\n"
     "  --type COLUMN=TYPE   correct a column's type: real, integer, log, levels, category, id; may be repeated\n"
     "  --scores COLUMN      this column has the rewards of the table's own rows\n"
+    "  --drop COLUMN        leave a column out, such as another measured result; may be repeated\n"
     "  --control            repeat the run without the reward, for as many calls again; the report compares the two\n"
     "  --jobs N             use N cores (default: all)\n"
     "  --prepare            print the cost and write tune.conf, for `orw submit`; run nothing\n"
@@ -154,6 +155,7 @@ int orw_cli_tune(int argc, char **argv) {
                                       {"--seed", ORW_CLI_TEXT, &request.seed, 0, 0},
                                       {"--fix", ORW_CLI_TEXTS, &request.fix, 0, 0},
                                       {"--type", ORW_CLI_TEXTS, &request.types, 0, 0},
+                                      {"--drop", ORW_CLI_TEXTS, &request.drop, 0, 0},
                                       {"--scores", ORW_CLI_TEXT, &request.scores, 0, 0},
                                       {"--control", ORW_CLI_SWITCH, &request.control, 0, 0},
                                       {"--jobs", ORW_CLI_INT, &request.jobs, 1, 1 << 16},

@@ -9,7 +9,7 @@
 typedef struct tune_request {
     const char *source, *reward, *out;
     const char *text, *alpha, *seed, *scores;
-    orw_cli_texts set, fix, types;
+    orw_cli_texts set, fix, types, drop;
     int calls; /* 0: the default */
     int jobs;
     bool minimise, control, prepare;
