@@ -1,20 +1,24 @@
 """orw.tune: better designs from a pandas table and a function, by the program `orw tune`."""
 from __future__ import annotations
 
+import hashlib
 import os
 import shutil
 import subprocess
 import sys
+import sysconfig
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 
 import pandas as pd
 
 REWARD_MODULE = '''"""Written by orw.tune: the function that it was given, pickled."""
+import os
 import pickle
 import sys
 
-sys.path += {path!r}
+# The modules that it may import have the digest {digest}.
+sys.path[:0] = os.environ.get("ORW_PYTHON_PATH", "").split(os.pathsep)
 function = pickle.loads({pickled!r})
 
 
@@ -37,6 +41,18 @@ def find_program() -> str:
                     "installs it; then put it on PATH, or name it in the environment variable ORW")
 
 
+def digest_of_own_modules() -> str:
+    """A pickle has only the name of an imported function, so an edit of its file would leave stale scores in use."""
+    library = Path(sysconfig.get_path("stdlib")).resolve()
+    files = {getattr(module, "__dict__", {}).get("__file__") for name, module in list(sys.modules.items())
+             if name.split(".")[0] not in ("__main__", "__mp_main__", "orw")}
+    digest = hashlib.sha256()
+    for path in sorted(Path(file).resolve() for file in files if isinstance(file, str) and "-packages/" not in file):
+        if library not in path.parents and path.is_file():
+            digest.update(path.read_bytes())
+    return digest.hexdigest()
+
+
 def reward_module(function: Callable[[pd.DataFrame], object]) -> str:
     import cloudpickle  # reading results does not need it
 
@@ -44,7 +60,7 @@ def reward_module(function: Callable[[pd.DataFrame], object]) -> str:
         pickled = cloudpickle.dumps(function)
     except Exception as error:
         raise TuneError(f"the function cannot be sent to another process ({error}); open files and connections inside it") from error
-    return REWARD_MODULE.format(path=[os.path.abspath(folder) for folder in sys.path], pickled=pickled)
+    return REWARD_MODULE.format(digest=digest_of_own_modules(), pickled=pickled)
 
 
 def quoted(value: object) -> str:
@@ -68,7 +84,8 @@ def column_options(frame: pd.DataFrame, fix: Mapping[str, object], types: Mappin
 def run(command: list[str], quiet: bool) -> None:
     """Passes the output through sys.stdout, which is what a notebook shows."""
     error = ""
-    with subprocess.Popen(command, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace") as process:
+    environment = {**os.environ, "ORW_PYTHON_PATH": os.pathsep.join(map(os.path.abspath, sys.path))}
+    with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace") as process:
         try:
             for line in process.stdout or ():
                 if line.startswith("orw: error: "):

@@ -2,6 +2,7 @@
 #include "scores.h"
 
 #include <inttypes.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -102,6 +103,24 @@ static orw_status share_tried(const orw_experiment *self, orw_context *context, 
     return ORW_OK;
 }
 
+/* The trial's designs lie between rows of the table, so their rewards should lie within the table's. */
+static void warn_of_other_scale(const orw_score_list *given, const orw_score_list *tried) {
+    enum { FEWEST = 10 };
+    float least = INFINITY, most = -INFINITY;
+    int scored = 0, outside = 0;
+    for (int i = 0; i < given->count; i++) {
+        least = fminf(least, given->scores[i]);
+        most = fmaxf(most, given->scores[i]);
+    }
+    for (int i = 0; i < tried->count; i++) {
+        scored += !isnan(tried->scores[i]);
+        outside += tried->scores[i] < least || tried->scores[i] > most;
+    }
+    if (given->count >= FEWEST && outside > 0 && outside == scored)
+        orw_warn("data.scores: the reward's first values lie outside the range of that column; expected the same "
+                 "quantity in both, with the same unit and sign");
+}
+
 orw_status orw_scores_share(orw_experiment *self) {
     const orw_comm *comm = self->program->comm;
     orw_context *context = orw_context_of(self->program->config);
@@ -109,6 +128,7 @@ orw_status orw_scores_share(orw_experiment *self) {
     ORW_CALL(orw_comm_agree(comm, take_given(self, context)));
     ORW_CALL(orw_comm_broadcast(comm, &context->tried.count, sizeof context->tried.count));
     for (int i = 0; i < context->tried.count; i++) ORW_CALL(share_tried(self, context, i));
+    warn_of_other_scale(&context->given, &context->tried);
     return ORW_OK;
 }
 

@@ -44,8 +44,9 @@ is "$(policy again/tune/runs/orw-alpha0.1-seed1/policy.h5)" "$(policy results/mi
 cp results/mine/tune.conf kept.conf
 run readme digits-latent "$small --minimise --calls 300"
 is "$status $(cmp kept.conf results/mine/tune.conf)" "2 " "a smaller budget is refused, and tune.conf stays"
+fails 'prepare.*continue' "a longer run is not submitted from its start" readme digits-latent "$small --minimise --calls 700 --prepare"
 echo 'def reward(images): return 0 * images.sum(axis=(1, 2, 3))' > mine.py
-run readme digits-latent "$small --minimise --calls 600 --jobs 1"
+run readme digits-latent "$small --minimise --calls 700 --jobs 1"
 like "$out" 'learnt nothing' "an edited reward starts again, and a constant one teaches nothing"
 
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1"

@@ -71,6 +71,7 @@ is "$(best killed | grep -cvxFf longer)" 0 "and keeps its designs"
 
 run designs given --set data.scores=result --set data.fix=metal=zinc --set 'reward=-1*python:score.py'
 is "$status $(calls given)" "0 61 61" "the table's scores cost no call"
+like "$err" 'warning: data.scores.*sign' "a warning says that they have another scale than the reward"
 is "$(best given | tail -n 11 | awk -F, '$4 > 1 { printf "%s ", $4 }')" "101 106 112 118 124 130 136 142 148 154 " \
     "equal rows have their mean, changed rows no score, and a minimised reward its own sign"
 

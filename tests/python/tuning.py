@@ -1,6 +1,9 @@
 """orw.tune with a function that has no file, as in a notebook. Run by cli/tune.t."""
+import importlib
 import os
+import sys
 import unittest
+from pathlib import Path
 from unittest import mock
 
 import numpy as np
@@ -23,6 +26,16 @@ class Tune(unittest.TestCase):
         self.assertTrue(best.reward.is_monotonic_increasing)
         self.assertEqual((set(best.days), set(best.binder)), ({28}, {"None", "+lime"}))
         self.assertGreaterEqual(best["dose, g"].min(), 2)
+
+    def test_an_edited_module_is_another_reward(self):
+        source = Path("edited.py")
+        source.write_text("def score(table): return 1")
+        with mock.patch.object(sys, "path", [os.getcwd(), *sys.path]):
+            function = importlib.import_module("edited").score
+            before = orw.tuning.reward_module(function)
+        self.assertEqual(orw.tuning.reward_module(function), before)
+        source.write_text("def score(table): return 2")
+        self.assertNotEqual(orw.tuning.reward_module(function), before)
 
     def test_errors_are_raised(self):
         with self.assertRaisesRegex(orw.TuneError, "weeks"):

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "orw/private/driver.h"
+#include "orw/store.h"
 #include "tune.h"
 
 static const char usage[] =
@@ -87,16 +88,37 @@ static int print_cost(const tune_request *request, const tune_settings *settings
     return 0;
 }
 
-/* --extend refuses any other change, which a finished run answers by starting again. */
-static bool only_length_differs(const tune_settings *settings, const orw_dictionary *previous) {
-    if (orw_dictionary_size(previous) != orw_dictionary_size(settings->keys)) return false;
-    for (int i = 0; i < orw_dictionary_size(previous); i++) {
-        const char *key, *value;
-        orw_dictionary_at(previous, i, &key, &value);
-        const char *now = orw_dictionary_get(settings->keys, key);
-        if (!now || (strcmp(now, value) != 0) != (strcmp(key, settings->length_key) == 0)) return false;
-    }
-    return true;
+/* The length of the finished run in the folder; 0: there is none. */
+static int finished_length(const tune_settings *settings, const tune_run *run) {
+    const char *path = ORW_FORMAT("%s/state.h5", run->folder), *line = ORW_FORMAT("\n%s = ", settings->length_key);
+    ORW_LOCAL(orw_free) char *identity = NULL;
+    if (!orw_file_exists(path) || orw_checkpoint_identity(path, &identity) != ORW_OK) return 0;
+    const char *found = strstr(identity, line);
+    return found ? atoi(found + strlen(line)) : 0;
+}
+
+/* A finished run is continued if it would be complete at its own length. After any other change it starts again. */
+static int find_shorter_run(const tune_request *request, const tune_settings *settings, tune_run *run) {
+    const char *key = settings->length_key;
+    const int finished = finished_length(settings, run), asked = atoi(orw_dictionary_get(settings->keys, key));
+    if (finished == 0 || finished == asked) return 0;
+    tune_run earlier = *run;
+    int status = orw_cli_status(orw_dictionary_set(settings->keys, key, "%d", finished));
+    if (status == 0) status = find_run(request, settings, &earlier);
+    if (status == 0) status = orw_cli_status(orw_dictionary_set(settings->keys, key, "%d", asked));
+    if (status != 0 || !earlier.complete) return status;
+    if (asked < finished)
+        return orw_cli_status(
+            orw_error(ORW_ERR_INPUT,
+                      "--calls: %s has a longer run (%s = %d, not %d); expected at least its budget, or another --out",
+                      request->out, key, finished, asked));
+    if (request->prepare)
+        return orw_cli_status(orw_error(ORW_ERR_INPUT,
+                                        "--prepare: orw submit cannot continue the finished run in %s; expected orw "
+                                        "tune itself in a batch job, or another --out",
+                                        request->out));
+    run->resumed = true;
+    return 0;
 }
 
 static int start_run(const tune_request *request, const tune_run *run, const char *path) {
@@ -109,7 +131,7 @@ static int start_run(const tune_request *request, const tune_run *run, const cha
 }
 
 /* After an error, tune.conf still describes the files beside it. */
-static int configure_and_run(const tune_request *request, const tune_settings *settings, tune_run *run) {
+static int configure_and_run(const tune_request *request, const tune_settings *settings, const tune_run *run) {
     const char *path = ORW_FORMAT("%s/tune.conf", request->out);
     const bool had_folder = orw_file_exists(request->out), had_file = orw_file_exists(path);
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *previous = NULL;
@@ -118,7 +140,6 @@ static int configure_and_run(const tune_request *request, const tune_settings *s
     if (status == ORW_OK && had_file) status = orw_tune_read_keys(path, previous);
     if (status == ORW_OK) status = orw_tune_write_keys(path, settings->keys);
     if (status != ORW_OK) return orw_cli_status(status);
-    run->resumed |= only_length_differs(settings, previous);
     const int exit_status = start_run(request, run, path);
     if (exit_status != ORW_EXIT_ERROR) return exit_status;
     if (had_file)
@@ -137,6 +158,7 @@ static int tune(const tune_request *request, tune_settings *settings) {
     const orw_status chosen = orw_tune_choose_settings(request, settings);
     int status = chosen == ORW_STOPPED ? ORW_EXIT_STOPPED : orw_cli_status(chosen);
     if (status == 0) status = find_run(request, settings, &run);
+    if (status == 0 && !run.complete && !run.resumed) status = find_shorter_run(request, settings, &run);
     if (status == 0 && !run.complete) status = print_cost(request, settings, &run);
     if (status == 0) status = configure_and_run(request, settings, &run);
     if (status != 0 || request->prepare) return status;
