@@ -31,10 +31,16 @@ bool orw_tabular_is_named(const char *name) {
     return orw_dataset_is(name, "table", &rest);
 }
 
+/* A later key gives way to a program's own key of that name. Others may be declared by a copy of their table. */
+static bool is_declared(const orw_config *config, const orw_option *option) {
+    const orw_option *declared = orw_config_option(config, option->key);
+    const bool later = option->stage && *option->stage == *ORW_STAGE_LATER;
+    return declared && (declared == option || !later);
+}
+
 static orw_status refuse_changed(const orw_config *config, const orw_option *options, const char *why) {
     for (; options->key; options++)
-        if (orw_config_option(config, options->key) == options &&
-            strcmp(orw_config_raw(config, options->key), options->preset) != 0)
+        if (is_declared(config, options) && strcmp(orw_config_raw(config, options->key), options->preset) != 0)
             return orw_error(ORW_ERR_INPUT, "%s: found %s, but %s", options->key, orw_config_raw(config, options->key),
                              why);
     return ORW_OK;
