@@ -57,7 +57,7 @@ is "$(completed _orw orw gr)" grid "completion of commands"
 is "$(completed _orw orw export-w)$(completed _orw orw import-p)" export-weightsimport-prompts "of those with long names, too"
 is "$(completed _orw orw export-weights --me)$(completed _orw orw grid --col)" --merge--columns "of their options"
 is "$(completed _orw orw reproduce veri) $(completed _orw orw reproduce --profile smo)" "verify smoke" "of stages and profiles"
-is "$(completed _orw_finetune finetune x.conf --set weight.t)" weight.tau= "of keys"
+is "$(completed _orw_finetune finetune x.conf --set weight.no)" weight.normalise= "of keys"
 is "$(completed _orw_finetune finetune x.conf --ext)" --extend "and of a driver's options"
 
 # ---- a program outside of the tree
