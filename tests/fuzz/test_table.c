@@ -8,12 +8,14 @@ int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
     orw_config *config = NULL;
     if (size >= 4 && memmem(data, size, "\211HDF", 4)) return 0; /* test_arrays.c has these */
     snprintf(name, sizeof name, "table:%s", scratch_write("t.csv", data, size));
-    fuzz_must(orw_config_create(&config, (const orw_option *const[]){orw_tabular_options, orw_column_type_options, NULL}), "keys");
+    fuzz_must(
+        orw_config_create(&config, (const orw_option *const[]){orw_tabular_options, orw_column_type_options, NULL}),
+        "keys");
     for (int pass = 0; pass < 3; pass++) {
- const bool classes = pass == 1;
+        const bool classes = pass == 1;
         orw_dataset *set = NULL;
         fuzz_must(orw_config_set(config, classes ? "data.class=k" : "data.class="), "a key");
- if (pass == 2) fuzz_must(orw_config_set(config, "data.types=auto"), "a key");
+        if (pass == 2) fuzz_must(orw_config_set(config, "data.types=auto"), "a key");
         if (fuzz_read(orw_tabular_open(name, config, &set))) {
             const orw_tabular *table = orw_tabular_of(set);
             FILE *out = fopen("/dev/null", "w");
