@@ -105,6 +105,7 @@ orw_status orw_tune_print_summary(const tune_request *request, const tune_settin
     print_rewards(&before, &after, request->minimise ? -1 : 1, settings->table);
     ORW_CALL(print_diversity(run));
     ORW_CALL(print_calls(settings, run));
+    if (request->control) printf("%-15shad a budget of its own; report.html compares the two runs\n", "control");
     printf("%-15s%s/%s, beside policy.h5, samples.h5 and report.html\n", "results", request->out,
            settings->table ? "best.csv" : "before-after.png");
     return ORW_OK;
