@@ -51,8 +51,7 @@ struct orw_convolution {
     int rows, columns, outputs;      /* outputs: a multiple of the vector width */
 };
 
-/* One image's contribution to the weight gradient: packed(tap, c, n) += sum over pixels of in(.., c) gradient(y, x, n);
- * with `clear`, which Winograd's products alone use, = instead of +=. */
+/* One image's part of the weight gradient: packed(tap, c, n) += sum over pixels of in(.., c) gradient(y, x, n). */
 struct orw_convolution_weights {
     const float *input; /* as above */
     size_t input_row, input_plane;
@@ -61,7 +60,6 @@ struct orw_convolution_weights {
     const float *gradient; /* blocked; element of pixel (0, 0) */
     size_t gradient_row, gradient_plane;
     int rows, columns, outputs;
-    bool clear;
     float *packed;
 };
 
@@ -84,12 +82,27 @@ struct orw_tiles {
     int first, count, total; /* which tiles; of all images */
 };
 
-/* The product for one of the 36 numbers of some transformed tiles. */
-struct orw_tile_product {
-    int tiles, channels, outputs; /* outputs: a multiple of the vector width */
-    float *dense;                 /* winograd_weights_product: room for one number of both operands */
-    const float *weights_end;     /* winograd_product prefetches weights up to here */
+/* A rectangle of each of the nine matrices of a convolution's weights. */
+struct orw_weight_block {
+    const float *first; /* NULL: there is none */
+    size_t tap_step, row_step;
+    int rows, columns;
 };
+
+/* The 36 products of some transformed tiles with a block of transformed weights, which is [36][panel of
+ * outputs][channel][output of the panel] with orw_number_step floats from one of the 36 to the next. Its gradient is
+ * [36][channel][output]. */
+struct orw_tile_product {
+    int tiles, channels, outputs;   /* channels: a multiple of 16; outputs: of the vector width */
+    bool add;                       /* to the products of earlier channels */
+    bool streamed;                  /* the transformed weights are in no near cache */
+    struct orw_weight_block coming; /* weights to prefetch */
+};
+
+/* An odd number of cache lines, so that a weight's 36 numbers do not compete for one set of the first-level cache. */
+static inline size_t orw_number_step(const struct orw_tile_product *p) {
+    return ((size_t)p->channels * (size_t)p->outputs / ORW_BLOCK | 1) * ORW_BLOCK;
+}
 
 /* z = x scale + shift per channel of one image, y = z or silu(z). */
 struct orw_normalise {
@@ -144,19 +157,18 @@ struct orw_kernels {
     void (*convolve)(const struct orw_convolution *convolution);
     void (*convolve_weights)(const struct orw_convolution_weights *convolution);
 
-    /* Winograd's transforms: inputs and gradients of outputs to tiles, products to outputs (`initial`: [C] padded, or
-     * NULL: zeros), one `row` of six of weights' 36 numbers to [6][tile of outputs][summed, padded to 16][output of the
-     * tile], and gradients of [36][..] such, added to the weights' gradient. Weights have neighbouring outputs
-     * (output_step 1) and taps in order. */
+    /* Winograd's transforms: inputs and gradients of outputs to tiles; products to `outputs` channels from y on, plus
+     * `initial` unless that is NULL; a block of weights to its transform; and the gradient of such a transform to dw,
+     * which is where product->coming begins. */
     void (*winograd_input)(const struct orw_tiles *tiles, const float *x, float *v);
     void (*winograd_gradient)(const struct orw_tiles *tiles, const float *dy, float *m);
-    void (*winograd_output)(const struct orw_tiles *tiles, const float *m, const float *initial, float *y, bool add);
-    void (*winograd_weights)(const struct orw_weight_order *order, const float *w, int row, float *u, size_t position);
-    void (*winograd_add_weights)(const struct orw_weight_order *order, const float *u, size_t position, float *w);
-    /* m[tiles, outputs] = v u, and u = or += v' m. Each pointer is to one number's place in its transform's result. */
+    void (*winograd_output)(const struct orw_tiles *tiles, int outputs, const float *m, const float *initial, float *y,
+                            bool add);
+    void (*winograd_weights)(const struct orw_tile_product *product, const struct orw_weight_block *w, float *u);
+    void (*winograd_add_weights)(const struct orw_tile_product *product, const float *u, float *dw);
+    /* m = or += v u, and u = v' m for 16 channels. */
     void (*winograd_product)(const struct orw_tile_product *product, const float *v, const float *u, float *m);
-    void (*winograd_weights_product)(const struct orw_tile_product *product, const float *v, const float *m, float *u,
-                                     bool add);
+    void (*winograd_weights_product)(const struct orw_tile_product *product, const float *v, const float *m, float *u);
     /* y[column * y_step + row] = x[row * step + column]; rows of y are whole vectors, zeros past the last row of x. */
     void (*transpose)(const float *x, size_t step, int rows, int columns, float *y, size_t y_step);
 

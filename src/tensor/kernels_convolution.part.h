@@ -215,29 +215,19 @@ typedef void weights_function(const struct orw_convolution_weights *p, int rows,
         else                                                                                                           \
             weights_tile(channels, vectors, 2, p, rows, input, gradient, vector_step, packed, vectors *WIDTH);         \
     }
-/* Three vectors, for Winograd's products. */
-#define BROAD_WEIGHTS(channels)                                                                                        \
-    static void broad_weights_##channels(const struct orw_convolution_weights *p, int rows, const float *input,        \
-                                         const float *gradient, size_t vector_step, float *packed) {                   \
-        weights_tile(channels, 3, 1, p, rows, input, gradient, vector_step, packed, 3 * WIDTH);                        \
-    }
 /* clang-format off */
 WEIGHTS(1, 1) WEIGHTS(2, 1) WEIGHTS(3, 1) WEIGHTS(4, 1) WEIGHTS(5, 1) WEIGHTS(6, 1)
 WEIGHTS(1, 2) WEIGHTS(2, 2) WEIGHTS(3, 2) WEIGHTS(4, 2) WEIGHTS(5, 2) WEIGHTS(6, 2)
 #if REGISTERS >= 28
 WEIGHTS(7, 1) WEIGHTS(8, 1) WEIGHTS(7, 2) WEIGHTS(8, 2)
-BROAD_WEIGHTS(1) BROAD_WEIGHTS(2) BROAD_WEIGHTS(3) BROAD_WEIGHTS(4)
-BROAD_WEIGHTS(5) BROAD_WEIGHTS(6) BROAD_WEIGHTS(7) BROAD_WEIGHTS(8)
 #define MOST_CHANNELS 8
 #else
 #define MOST_CHANNELS 6
 #endif
-static weights_function *const weights_tiles[WIDEST][MOST_CHANNELS + 1] = {
+static weights_function *const weights_tiles[2][MOST_CHANNELS + 1] = {
 #if REGISTERS >= 28
     {NULL, weights_1_1, weights_2_1, weights_3_1, weights_4_1, weights_5_1, weights_6_1, weights_7_1, weights_8_1},
     {NULL, weights_1_2, weights_2_2, weights_3_2, weights_4_2, weights_5_2, weights_6_2, weights_7_2, weights_8_2},
-    {NULL, broad_weights_1, broad_weights_2, broad_weights_3, broad_weights_4,
-     broad_weights_5, broad_weights_6, broad_weights_7, broad_weights_8},
 #else
     {NULL, weights_1_1, weights_2_1, weights_3_1, weights_4_1, weights_5_1, weights_6_1},
     {NULL, weights_1_2, weights_2_2, weights_3_2, weights_4_2, weights_5_2, weights_6_2},
@@ -249,7 +239,6 @@ static weights_function *const weights_tiles[WIDEST][MOST_CHANNELS + 1] = {
 static void convolve_weights_block(const struct orw_convolution_weights *p, int vectors, const float *input,
                                    const float *gradient, size_t vector_step, int depth, float *packed) {
     const int band = 1 + 256 / p->columns;
-    if (p->clear) memset(packed, 0, (size_t)(p->taps * depth * vectors * WIDTH) * sizeof *packed);
     for (int y = 0; y < p->rows; y += band) {
         const int rows = smaller(band, p->rows - y);
         float *at = packed;
@@ -271,11 +260,10 @@ static const float *blocked_output(const struct orw_convolution_weights *p, int 
     return p->gradient + (size_t)(n / ORW_BLOCK) * p->gradient_plane + n % ORW_BLOCK;
 }
 
-/* widest: vectors of outputs in a tile of the packed weights. */
-static void convolve_weights_by(const struct orw_convolution_weights *p, int widest) {
+static void convolve_weights(const struct orw_convolution_weights *p) {
     float *packed = p->packed;
     for (int n = 0, vectors; n < p->outputs; n += vectors * WIDTH) {
-        vectors = tile_vectors(p->outputs, n, widest);
+        vectors = tile_vectors(p->outputs, n, 2);
         const float *gradient = blocked_output(p, n);
         const size_t vector_step = vectors > 1 ? (size_t)(blocked_output(p, n + WIDTH) - gradient) : 0;
         for (int c = 0; c < p->channels; c += ORW_BLOCK) {
@@ -285,10 +273,6 @@ static void convolve_weights_by(const struct orw_convolution_weights *p, int wid
             packed += (size_t)p->taps * (size_t)depth * (size_t)(vectors * WIDTH);
         }
     }
-}
-
-static void convolve_weights(const struct orw_convolution_weights *p) {
-    convolve_weights_by(p, 2);
 }
 
 /* ---- blocked images and packed weights ---- */

@@ -205,7 +205,8 @@ INLINE void output_tile(const struct orw_tiles *t, const float *m, vector initia
     }
 }
 
-static void winograd_output(const struct orw_tiles *t, const float *m, const float *initial, float *y, bool add) {
+static void winograd_output(const struct orw_tiles *t, int outputs, const float *m, const float *initial, float *y,
+                            bool add) {
     const int per_image = t->down * t->across;
     const int half = t->doubled ? 1 : 0;
     const size_t pixel = (size_t)t->channels, row = pixel * (size_t)(t->width >> half);
@@ -213,68 +214,48 @@ static void winograd_output(const struct orw_tiles *t, const float *m, const flo
         const int tile = t->first + i, top = 4 * (tile % per_image / t->across), left = 4 * (tile % t->across);
         float *corner = y + (size_t)(tile / per_image) * (size_t)(t->height >> half) * row +
                         (size_t)(top >> half) * row + (size_t)(left >> half) * pixel;
-        for (int n = 0; n < t->channels; n += WIDTH) {
-            const vector first = initial ? load(initial + n) : (vector){0};
+        for (int n = 0; n < outputs; n += WIDTH) {
+            const vector first = initial ? load_first(initial + n, outputs - n) : (vector){0};
             output_tile(t, m + (size_t)i * ORW_TILE_FLOATS + channel_at(t->count, n), first,
-                        smaller(4, t->height - top), smaller(4, t->width - left), corner + n, t->channels - n, add);
+                        smaller(4, t->height - top), smaller(4, t->width - left), corner + n, outputs - n, add);
         }
     }
 }
 
 /* ---- weights ---- */
 
-/* Of a weight's 36 numbers G g G^T one row of six; w[3 i + j] is `step` floats after the one before. */
-INLINE void weights_forth(const int ROW, const float *w, size_t step, int count, float *u, size_t position) {
-    vector g[3][3], half[3], v[6];
+/* The 36 numbers G g G^T of one vector of weights. */
+INLINE void weights_forth(const float *w, size_t tap_step, int count, float *u, size_t number_step) {
+    vector g[3][3], half[3][6];
     UNROLL(3) for (int i = 0; i < 3; i++) UNROLL(3) for (int j = 0; j < 3; j++) {
         g[j][i] = load_first(w, count);
-        w = further(w, step);
+        w = further(w, tap_step);
     }
-    UNROLL(3) for (int j = 0; j < 3; j++) {
-        transform_weights(g[j], v);
-        half[j] = v[ROW];
+    UNROLL(3) for (int j = 0; j < 3; j++) transform_weights(g[j], half[j]);
+    UNROLL(6) for (int i = 0; i < 6; i++) {
+        vector v[6];
+        transform_weights((const vector[]){half[0][i], half[1][i], half[2][i]}, v);
+        UNROLL(6) for (int j = 0; j < 6; j++, u = (float *)further(u, number_step)) store(u, v[j]);
     }
-    transform_weights(half, v);
-    UNROLL(6) for (int j = 0; j < 6; j++) store(u + (size_t)j * position, v[j]);
 }
 
-INLINE void weights_row(const int ROW, const struct orw_weight_order *o, const float *w, float *u, size_t position) {
-    const int outputs = (o->outputs + WIDTH - 1) / WIDTH * WIDTH;
-    const int depth = (o->summed + ORW_BLOCK - 1) / ORW_BLOCK * ORW_BLOCK;
-    for (int n = 0, vectors; n < outputs; n += vectors * WIDTH) {
-        vectors = tile_vectors(outputs, n, WIDEST);
-        for (int k = 0; k < depth; k++)
-            for (int first = n; first < n + vectors * WIDTH; first += WIDTH, u += WIDTH) {
-                const float *at = w + (size_t)k * o->summed_step + (size_t)first;
-                if (k >= o->summed)
-                    for (size_t i = 0; i < 6; i++) store(u + i * position, (vector){0});
-                else if (o->outputs - first >= WIDTH)
-                    weights_forth(ROW, at, o->tap_step, WIDTH, u, position);
+static void winograd_weights(const struct orw_tile_product *p, const struct orw_weight_block *w, float *u) {
+    const size_t step = orw_number_step(p);
+    for (int first = 0, end; first < p->outputs; first = end) {
+        end = first + tile_vectors(p->outputs, first, WIDEST) * WIDTH;
+        for (int k = 0; k < p->channels; k++)
+            for (int n = first; n < end; n += WIDTH, u += WIDTH) {
+                const size_t at = (size_t)k * w->row_step + (size_t)n;
+                if (p->streamed) {
+                    for (size_t tap = 0; tap < ORW_TAPS; tap++)
+                        prefetch(w->first, at + tap * w->tap_step + w->row_step);
+                    for (size_t i = 0; i < ORW_NUMBERS; i++) prefetch(u, i * step + 2 * ORW_BLOCK);
+                }
+                if (k < w->rows)
+                    weights_forth(w->first + at, w->tap_step, w->columns - n, u, step);
                 else
-                    weights_forth(ROW, at, o->tap_step, o->outputs - first, u, position);
+                    for (size_t i = 0; i < ORW_NUMBERS; i++) store(u + i * step, (vector){0});
             }
-    }
-}
-
-static void winograd_weights(const struct orw_weight_order *o, const float *w, int row, float *u, size_t position) {
-    switch (row) {
-    case 0:
-        weights_row(0, o, w, u, position);
-        break;
-    case 1:
-        weights_row(1, o, w, u, position);
-        break;
-    case 2:
-        weights_row(2, o, w, u, position);
-        break;
-    case 3:
-        weights_row(3, o, w, u, position);
-        break;
-    case 4:
-        weights_row(4, o, w, u, position);
-        break;
-    default:
-        weights_row(5, o, w, u, position);
     }
 }
 
@@ -293,7 +274,7 @@ static void transpose_matrix(const float *x, size_t step, int rows, int columns,
         }
 }
 
-INLINE void weights_back(const struct orw_weight_order *o, const float *u, size_t position, int count, float *w) {
+INLINE void weights_back(const float *u, size_t position, int count, float *w, size_t tap_step) {
     vector half[3][6];
     UNROLL(6) for (int j = 0; j < 6; j++) {
         vector d[6], g[3];
@@ -308,20 +289,13 @@ INLINE void weights_back(const struct orw_weight_order *o, const float *u, size_
     UNROLL(3) for (int i = 0; i < 3; i++) {
         vector g[3];
         transform_weights_back(half[i], g);
-        UNROLL(3) for (int j = 0; j < 3; j++) put(w + (size_t)o->tap[3 * i + j] * o->tap_step, g[j], count, true);
+        UNROLL(3) for (int j = 0; j < 3; j++) put(w + (size_t)(3 * i + j) * tap_step, g[j], count, true);
     }
 }
 
-static void winograd_add_weights(const struct orw_weight_order *o, const float *u, size_t position, float *w) {
-    const int outputs = (o->outputs + WIDTH - 1) / WIDTH * WIDTH;
-    const int depth = (o->summed + ORW_BLOCK - 1) / ORW_BLOCK * ORW_BLOCK;
-    for (int n = 0, vectors; n < outputs; n += vectors * WIDTH) {
-        vectors = tile_vectors(outputs, n, WIDEST);
-        for (int k = 0; k < o->summed; k++)
-            for (int part = 0; part < vectors; part++) {
-                const int first = n + part * WIDTH;
-                weights_back(o, u + (size_t)(n * depth + (k * vectors + part) * WIDTH), position, o->outputs - first,
-                             w + (size_t)k * o->summed_step + (size_t)first);
-            }
-    }
+static void winograd_add_weights(const struct orw_tile_product *p, const float *u, float *dw) {
+    const struct orw_weight_block w = p->coming;
+    for (int k = 0; k < w.rows; k++, dw += w.row_step)
+        for (int n = 0; n < p->outputs; n += WIDTH, u += WIDTH)
+            weights_back(u, orw_number_step(p), w.columns - n, dw + n, w.tap_step);
 }

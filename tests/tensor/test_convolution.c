@@ -67,7 +67,7 @@ static void check_rounded_shapes(void) {
 
 /* An image's results, and the gradient that it gets, come out the same whatever other images there are: Winograd's
  * weights are transformed at once for many images, and a part at a time for few. */
-enum { IMAGES = 16, HEIGHT = 7, FROM = 50, TO = 73, AREA = HEIGHT * HEIGHT };
+enum { IMAGES = 17, HEIGHT = 7, FROM = 113, TO = 150, AREA = HEIGHT * HEIGHT };
 
 static bool convolve_and_back(orw_tape *tape, int images, float *x, float *dx, float *w, float *up, float *y) {
     const int shape[4] = {images, HEIGHT, HEIGHT, FROM}, w_shape[4] = {3, 3, FROM, TO}, all = images * AREA * TO;
@@ -128,9 +128,9 @@ static void checks(void) {
     check(1, 4, 13, 9, 33, 1, false);
     check(1, 6, 9, 33, 8, 1, true);
     check(7, 1, 36, 8, 8, 1, true);
-    check(1, 6, 7, 8, 40, 1, true);
+    check(1, 6, 7, 18, 53, 1, true);
     check(1, 7, 6, 80, 8, 1, false);
-    check(1, 1, 228, 9, 40, 1, true); /* more tiles than are taken at once */
+    check(1, 1, 260, 9, 40, 1, true); /* more tiles than are taken at once */
     check_times(1, 3, 3, 8, 8, 1, 2, true, false);
     check_times(1, 5, 3, 17, 16, 1, 2, false, false);
     check_times(1, 2, 2, 3, 5, 1, 2, true, false);
