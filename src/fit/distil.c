@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "orw/local.h"
+#include "orw/private/shared_weights.h"
 #include "pretraining.h"
 
 /* Of a teacher without conditions the student would learn to ignore its own. */
@@ -80,6 +81,8 @@ orw_status orw_distil(const orw_fit *untaught, const orw_fit_recipe *recipe, orw
     orw_fit fit = *untaught;
     self->teacher = &teacher;
     orw_status status = orw_comm_agree(place.comm, open_teacher(&place, self, &identity));
+    if (status == ORW_OK) status = orw_network_share(place.comm, teacher.model.network, &teacher.model.values);
+    if (status == ORW_OK) status = orw_network_share(place.comm, teacher.guide.network, &teacher.guide.values);
     place.identity = identity;
     fit.place = &place;
     if (status == ORW_OK) status = orw_pretraining_begin(&fit, recipe, model);

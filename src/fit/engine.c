@@ -1,8 +1,8 @@
 /* engine.c - the mean gradient of a global batch: every rank differentiates its own shards one by one, the fixed tree
  * sums them. */
-#include <stdlib.h>
+#include "engine.h"
 
-#include "orw/fit.h"
+#include <stdlib.h>
 
 struct orw_engine {
     const orw_comm *comm;
@@ -53,11 +53,22 @@ static orw_status differentiate(orw_engine *engine, orw_shard_loss loss, void *c
     return status;
 }
 
-orw_status orw_engine_gradient(orw_engine *engine, orw_shard_loss loss, void *context, float *gradient) {
-    orw_status status = ORW_OK;
-    for (int shard = engine->plan.first; shard < engine->plan.last && status == ORW_OK; shard++)
-        status = differentiate(engine, loss, context, shard);
+static orw_status differentiate_shards(orw_engine *engine, orw_shard_loss loss, void *context) {
+    for (int shard = engine->plan.first; shard < engine->plan.last; shard++)
+        ORW_CALL(differentiate(engine, loss, context, shard));
+    return ORW_OK;
+}
+
+orw_status orw_engine_gradient_slice(orw_engine *engine, const orw_partition *partition, orw_shard_loss loss,
+                                     void *context, float **gradient) {
+    orw_status status = orw_reducer_reserve(engine->reducer);
+    if (status == ORW_OK) status = differentiate_shards(engine, loss, context);
     ORW_CALL(orw_comm_agree(engine->comm, status));
+    return orw_reducer_scatter(engine->reducer, partition, gradient);
+}
+
+orw_status orw_engine_gradient(orw_engine *engine, orw_shard_loss loss, void *context, float *gradient) {
+    ORW_CALL(orw_comm_agree(engine->comm, differentiate_shards(engine, loss, context)));
     ORW_CALL(orw_reducer_finish(engine->reducer, gradient));
     engine->asked = gradient[engine->size + ORW_REPORT_ASKED] != 0;
     return ORW_OK;

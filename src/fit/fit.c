@@ -7,6 +7,7 @@
 #include "orw/private/blend.h"
 #include "orw/private/cost.h"
 #include "orw/private/schedule.h"
+#include "orw/private/trainer.h"
 #include "size.h"
 
 /* The values are written for record(). */
@@ -15,7 +16,7 @@
     _(images, "", "training images seen, repeats included", done *(double)state->batch)                                \
     _(loss, "", "mean loss per image since the last row", state->window[0] / n)                                        \
     _(gradient_norm, "", "mean norm of the gradient before clipping since the last row", state->window[1] / n)         \
-    _(learning_rate, "", "at this update", state->optimiser->rate_now)
+    _(learning_rate, "", "at this update", state->trainer.optimiser->rate_now)
 #define TIMING(_)                                                                                                      \
     _(update, "", "updates made", done)                                                                                \
     _(seconds, "s", "wall time since this process began the fit", orw_seconds() - state->began)
@@ -26,33 +27,24 @@ static const orw_column timing_columns[] = {TIMING(ORW_COLUMN) ORW_COLUMNS_END};
 typedef struct fit_state {
     const orw_fit *fit;
     orw_work work;
-    orw_engine *engine;
-    orw_optimiser *optimiser;
+    orw_trainer trainer;
     orw_table *metrics, *timing; /* the work's */
-    float *values, *average, *gradient;
-    float window[2]; /* sums of loss and gradient norm since the last row */
+    float window[2];             /* sums of loss and gradient norm since the last row */
     int64_t updates, batch, in_window;
     double began;
-    float *muon; /* room for its step; NULL: AdamW moves everything */
 } fit_state;
 
 static void close_state(fit_state *state) {
     orw_work_close(&state->work);
-    orw_optimiser_destroy(&state->optimiser);
-    orw_engine_destroy(&state->engine);
-    free(state->muon);
-    free(state->gradient);
-    free(state->average);
+    orw_trainer_close(&state->trainer);
 }
 
 /* What a checkpoint of a fit holds. */
 static orw_status open_work(fit_state *state) {
-    size_t P = orw_network_size(state->fit->network);
-    ORW_CALL(orw_work_open(state->fit->place, "update", &state->optimiser->step, state->updates, &state->work));
+    ORW_CALL(orw_work_open(state->fit->place, "update", &state->trainer.optimiser->step, state->updates, &state->work));
     orw_checkpoint *checkpoint = state->work.checkpoint;
-    ORW_CALL(orw_checkpoint_add_floats(checkpoint, "values", state->values, P));
-    ORW_CALL(orw_checkpoint_add_floats(checkpoint, "average", state->average, P));
-    ORW_CALL(orw_optimiser_save_in(state->optimiser, state->work.checkpoint));
+    ORW_CALL(orw_trainer_save_weights_in(&state->trainer, checkpoint));
+    ORW_CALL(orw_trainer_save_optimiser_in(&state->trainer, checkpoint));
     ORW_CALL(orw_checkpoint_add_integers(checkpoint, "in_window", &state->in_window, 1));
     ORW_CALL(orw_checkpoint_add_floats(checkpoint, "window", state->window, 2));
     ORW_CALL(orw_work_table(&state->work, "metrics", metrics_columns, &state->metrics));
@@ -74,36 +66,29 @@ static orw_status copy_start(const orw_model *start, const orw_network *network,
     return ORW_OK;
 }
 
+/* values[P] receive the initial weights. The outcome is agreed. Collective. */
 static orw_status open_state(fit_state *state, const orw_fit *fit, float *values) {
     const orw_config *config = fit->place->config;
+    const orw_comm *comm = fit->place->comm;
     char key[64];
     orw_plan plan;
-    size_t P = orw_network_size(fit->network);
     snprintf(key, sizeof key, "%s.updates", fit->section);
-    *state = (fit_state){.fit = fit, .values = values, .updates = orw_config_int(config, key), .began = orw_seconds()};
+    *state = (fit_state){.fit = fit, .updates = orw_config_int(config, key), .began = orw_seconds()};
     state->batch = orw_section_batch(config, fit->section);
-    ORW_CALL(orw_plan_make(fit->place->comm, (int)state->batch, orw_config_int(config, "parallel.shards"), &plan));
-    orw_warn_of_idle_ranks(fit->place->comm, plan.shards, plan.shards, "pre-training");
-    ORW_CALL(orw_engine_create(fit->place->comm, &plan, P, &state->engine));
-    ORW_CALL(orw_optimiser_create(P, &state->optimiser));
-    orw_optimiser_configure(state->optimiser, config, fit->section, state->updates);
+    orw_status status = orw_plan_make(comm, (int)state->batch, orw_config_int(config, "parallel.shards"), &plan);
+    if (status == ORW_OK && fit->start) status = copy_start(fit->start, fit->network, values);
+    ORW_CALL(orw_comm_agree(comm, status));
+    if (!fit->start) orw_network_initialise(fit->network, orw_section_seed(config, fit->section), values);
+    orw_warn_of_idle_ranks(comm, plan.shards, plan.shards, "pre-training");
     snprintf(key, sizeof key, "%s.optimiser", fit->section);
-    if (orw_config_has(config, key) && strcmp(orw_config_text(config, key), "muon") == 0)
-        ORW_CALL(orw_muon_room(fit->network, &state->muon));
-    state->average = orw_network_values(fit->network);
-    state->gradient = aligned_alloc(64, (P + ORW_REPORT_SLOTS) * sizeof(float));
-    if (!state->average || !state->gradient)
-        return orw_error(ORW_ERR_SYSTEM, "no memory for a model of %zu parameters", P);
-    if (fit->start)
-        ORW_CALL(copy_start(fit->start, fit->network, values));
-    else
-        orw_network_initialise(fit->network, orw_section_seed(config, fit->section), values);
-    memcpy(state->average, values, P * sizeof(float));
-    return open_work(state);
+    const bool muon = orw_config_has(config, key) && strcmp(orw_config_text(config, key), "muon") == 0;
+    ORW_CALL(orw_trainer_open(comm, &plan, fit->network, values, muon, &state->trainer));
+    orw_optimiser_configure(state->trainer.optimiser, config, fit->section, state->updates);
+    return orw_comm_agree(comm, open_work(state));
 }
 
 static orw_status record(fit_state *state) {
-    double done = (double)state->optimiser->step, n = (double)state->in_window;
+    double done = (double)state->trainer.optimiser->step, n = (double)state->in_window;
     const double row[] = {METRICS(ORW_VALUE)}, time[] = {TIMING(ORW_VALUE)};
     ORW_CALL(orw_table_append(state->metrics, row));
     ORW_CALL(orw_table_append(state->timing, time));
@@ -114,17 +99,13 @@ static orw_status record(fit_state *state) {
 
 static orw_status update(fit_state *state) {
     const orw_fit *fit = state->fit;
-    size_t P = orw_network_size(fit->network);
-    *fit->update = state->optimiser->step;
-    ORW_CALL(orw_engine_gradient(state->engine, fit->loss, fit->context, state->gradient));
-    ORW_CALL(state->muon ? orw_muon_step_together(fit->place->comm, state->optimiser, fit->network, state->values,
-                                                  state->gradient, state->muon)
-                         : orw_optimiser_step(state->optimiser, state->values, state->gradient));
+    *fit->update = state->trainer.optimiser->step;
+    ORW_CALL(orw_trainer_gradient(&state->trainer, fit->loss, fit->context));
     /* The average forgets the start faster: decay (1+n)/(10+n) until it reaches its final value. */
-    double n = (double)state->optimiser->step, decay = (1 + n) / (10 + n);
-    orw_moving_average(P, decay < fit->ema ? decay : fit->ema, state->values, state->average);
-    state->window[0] += state->gradient[P + ORW_REPORT_LOSS];
-    state->window[1] += (float)state->optimiser->gradient_norm;
+    double n = (double)state->trainer.optimiser->step + 1, decay = (1 + n) / (10 + n);
+    ORW_CALL(orw_trainer_step(&state->trainer, decay < fit->ema ? decay : fit->ema));
+    state->window[0] += state->trainer.report[ORW_REPORT_LOSS];
+    state->window[1] += (float)state->trainer.optimiser->gradient_norm;
     state->in_window++;
     return ORW_OK;
 }
@@ -135,12 +116,12 @@ static orw_status loop(fit_state *state) {
     orw_progress progress;
     char note[64] = "", what[256];
     snprintf(what, sizeof what, "%s: update", orw_place_name(fit->place));
-    orw_progress_begin(&progress, what, (int)state->optimiser->step, (int)state->updates);
-    while (state->optimiser->step < state->updates) {
+    orw_progress_begin(&progress, what, (int)state->trainer.optimiser->step, (int)state->updates);
+    while (state->trainer.optimiser->step < state->updates) {
         ORW_CALL(update(state));
-        int64_t done = state->optimiser->step;
+        int64_t done = state->trainer.optimiser->step;
         if (done % fit->log_every == 0 || done == state->updates) ORW_CALL(record(state));
-        if (done < state->updates && orw_engine_asked(state->engine)) return orw_work_stop(&state->work);
+        if (done < state->updates && state->trainer.report[ORW_REPORT_ASKED] != 0) return orw_work_stop(&state->work);
         if (done % every == 0 && done < state->updates) ORW_CALL(orw_work_save(&state->work));
         if (state->metrics->rows) snprintf(note, sizeof note, "loss %.4f", orw_table_get(state->metrics, -1, "loss"));
         orw_progress_update(&progress, (int)done, note);
@@ -149,16 +130,21 @@ static orw_status loop(fit_state *state) {
     return ORW_OK;
 }
 
-/* From the state to the place's result: the fit, what the recipe does with it, model.h5. */
-static orw_status run(const orw_fit *fit, const orw_fit_recipe *recipe, float *values) {
+/* From the state to the place's result: the fit, what the recipe does with it, model.h5. *values is replaced, so that
+ * no rank keeps weights of its own during the fit. */
+static orw_status run(const orw_fit *fit, const orw_fit_recipe *recipe, float **values) {
     fit_state state;
-    orw_status status = orw_comm_agree(fit->place->comm, open_state(&state, fit, values));
+    orw_status status = open_state(&state, fit, *values);
+    free(*values);
+    *values = NULL;
+    recipe->field->values = state.trainer.values.data;
     if (status == ORW_OK) status = orw_work_load(&state.work);
     if (status == ORW_OK) status = orw_work_begin(&state.work);
     if (status == ORW_OK) status = loop(&state);
-    if (status == ORW_OK && fit->ema > 0) memcpy(values, state.average, orw_network_size(fit->network) * sizeof(float));
+    if (status == ORW_OK) status = orw_trainer_finish(&state.trainer, fit->ema > 0, values);
+    recipe->field->values = *values;
     if (status == ORW_OK && recipe->finish) status = recipe->finish(recipe->context);
-    if (status == ORW_OK) status = orw_work_finish(&state.work, "model.h5", fit->network, values);
+    if (status == ORW_OK) status = orw_work_finish(&state.work, "model.h5", fit->network, *values);
     close_state(&state);
     return status;
 }
@@ -191,7 +177,7 @@ static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_m
             orw_warn("%s.start: this model stays blended with its reference (finetune.blend_until), so it learns "
                      "little before t = %g and cannot be exported",
                      fit.section, orw_network_blend_until(network));
-        status = run(&fit, recipe, values);
+        status = run(&fit, recipe, &values);
         goto done;
     }
     if (orw_mode_of(fit.place->config) == ORW_MODE_ESTIMATE) {

@@ -65,7 +65,7 @@ orw_status orw_muon_room(const orw_network *network, float **room) {
     return *room ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for Muon's %zu numbers", most);
 }
 
-/* Nesterov's momentum, in place of the gradient. Every rank keeps all of it, since checkpoints are rank 0's. */
+/* Nesterov's momentum, in place of the gradient. */
 static void add_momentum(size_t count, float *moment, float *gradient) {
     for (size_t i = 0; i < count; i++) {
         moment[i] = momentum * moment[i] + gradient[i];
@@ -118,22 +118,50 @@ static int next_owner(matrix_shares *shares, double work) {
     return (int)((shares->done - work / 2) / shares->per_rank);
 }
 
-/* Moves what is left to AdamW, and this rank's matrices. */
+void orw_muon_balance(const orw_network *network, int slices, size_t *bounds) {
+    matrix_shares shares = shares_of(network, slices);
+    int slice = 0;
+    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+        const double work = work_of(network, i);
+        const int owner = work > 0 ? next_owner(&shares, work) : slice;
+        while (slice < owner) bounds[++slice] = orw_network_parameter(network, i)->offset;
+    }
+    while (slice < slices) bounds[++slice] = orw_network_size(network);
+}
+
+static void move_parameter(orw_optimiser *optimiser, const orw_parameter *parameter, float *values, float *gradient,
+                           float *room) {
+    const size_t at = parameter->offset;
+    int rows, columns;
+    if (is_matrix(parameter, &rows, &columns)) {
+        add_momentum(parameter->count, optimiser->moment1 + at, gradient + at);
+        move_matrix(optimiser, rows, columns, values + at, gradient + at, room);
+    } else if (!parameter->frozen) {
+        orw_optimiser_move(optimiser, at, parameter->count, values, gradient);
+    }
+}
+
+void orw_muon_move(orw_optimiser *optimiser, const orw_network *network, orw_slice slice, float *values,
+                   float *gradient, float *room) {
+    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+        const orw_parameter *parameter = orw_network_parameter(network, i);
+        if (parameter->offset >= slice.first && parameter->offset < slice.first + slice.count)
+            move_parameter(optimiser, parameter, values, gradient, room);
+    }
+}
+
+/* Moves what is left to AdamW, and this rank's matrices. Of the others it keeps the momentum. */
 static orw_status step_share(int rank, int ranks, orw_optimiser *optimiser, const orw_network *network, float *values,
                              float *gradient, float *room) {
     matrix_shares shares = shares_of(network, ranks);
     ORW_CALL(orw_optimiser_advance(optimiser, gradient));
     for (int i = 0; i < orw_network_parameter_count(network); i++) {
         const orw_parameter *parameter = orw_network_parameter(network, i);
-        const size_t at = parameter->offset;
-        int rows, columns;
-        if (is_matrix(parameter, &rows, &columns)) {
-            add_momentum(parameter->count, optimiser->moment1 + at, gradient + at);
-            if (next_owner(&shares, work_of(network, i)) == rank)
-                move_matrix(optimiser, rows, columns, values + at, gradient + at, room);
-        } else if (!parameter->frozen) {
-            orw_optimiser_move(optimiser, at, parameter->count, values, gradient);
-        }
+        const double work = work_of(network, i);
+        if (work == 0 || next_owner(&shares, work) == rank)
+            move_parameter(optimiser, parameter, values, gradient, room);
+        else
+            add_momentum(parameter->count, optimiser->moment1 + parameter->offset, gradient + parameter->offset);
     }
     return ORW_OK;
 }

@@ -1,5 +1,4 @@
-/* optimiser.c - AdamW on a flat vector, with warm-up, cosine decay and clipping; the moving average of weights. Every
- * rank makes the same step from the same reduced gradient. */
+/* optimiser.c - AdamW on a flat vector, with warm-up, cosine decay and clipping; the moving average of weights. */
 #include <float.h>
 #include <math.h>
 #include <stdlib.h>
@@ -69,21 +68,28 @@ static void move(const adam *a, size_t count, const float *restrict gradient, fl
     }
 }
 
-/* In several sums side by side, since each addition waits for the one before. */
-static double sum_of_squares(size_t size, const float *x) {
-    enum { LANES = 16 };
-    double lane[LANES] = {0}, sum = 0;
+void orw_squares_add(orw_squares *squares, size_t count, const float *x) {
+    orw_squares sum = *squares;
     size_t i = 0;
-    for (; i + LANES <= size; i += LANES)
-        for (size_t j = 0; j < LANES; j++) lane[j] += (double)x[i + j] * x[i + j];
-    for (; i < size; i++) sum += (double)x[i] * x[i];
-    for (size_t j = 0; j < LANES; j++) sum += lane[j];
+    for (; i + ORW_NORM_LANES <= count; i += ORW_NORM_LANES)
+        for (size_t j = 0; j < ORW_NORM_LANES; j++) sum.lane[j] += (double)x[i + j] * x[i + j];
+    for (; i < count; i++) sum.rest += (double)x[i] * x[i];
+    *squares = sum;
+}
+
+double orw_squares_total(const orw_squares *squares) {
+    double sum = squares->rest;
+    for (size_t j = 0; j < ORW_NORM_LANES; j++) sum += squares->lane[j];
     return sum;
 }
 
 orw_status orw_optimiser_advance(orw_optimiser *optimiser, float *gradient) {
-    const size_t size = optimiser->size;
-    const double squares = sum_of_squares(size, gradient);
+    orw_squares squares = {0};
+    orw_squares_add(&squares, optimiser->size, gradient);
+    return orw_optimiser_advance_slice(optimiser, orw_squares_total(&squares), optimiser->size, gradient);
+}
+
+orw_status orw_optimiser_advance_slice(orw_optimiser *optimiser, double squares, size_t count, float *gradient) {
     optimiser->gradient_norm = sqrt(squares);
     if (!isfinite(optimiser->gradient_norm))
         return orw_error(ORW_ERR_NUMERIC, "update %lld: the gradient's norm is %g; expected a finite number",
@@ -96,7 +102,7 @@ orw_status orw_optimiser_advance(orw_optimiser *optimiser, float *gradient) {
                          (long long)optimiser->step, optimiser->gradient_norm);
     if (clips) {
         float factor = (float)(optimiser->clip / optimiser->gradient_norm);
-        for (size_t i = 0; i < size; i++) gradient[i] *= factor;
+        for (size_t i = 0; i < count; i++) gradient[i] *= factor;
     }
     optimiser->rate_now = rate_at(optimiser, optimiser->step);
     optimiser->step++;

@@ -6,6 +6,7 @@
 #include <sys/stat.h>
 
 #include "initial_model.h"
+#include "orw/private/shared_weights.h"
 #include "orw/store.h"
 #include "pretraining.h"
 
@@ -160,6 +161,7 @@ static orw_status go_on(const orw_fit *from_nothing, const orw_fit_recipe *recip
     char *identity = status == ORW_OK ? identity_from(place.identity, start.digest) : NULL;
     if (status == ORW_OK && !identity) status = orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
     status = orw_comm_agree(place.comm, status);
+    if (status == ORW_OK) status = orw_network_share(place.comm, start.network, &start.values);
     if (status == ORW_OK) {
         place.identity = identity;
         fit.place = &place;

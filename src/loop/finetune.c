@@ -29,7 +29,7 @@ static orw_status one_round(orw_finetune_state *state) {
     ORW_CALL(orw_finetune_weigh(state)); /* w = F(r) over the global batch */
     if (state->round == 0) orw_finetune_warn_of_weights(state);
     ORW_CALL(make_updates(state));
-    orw_finetune_refresh(state); /* v_old <- v */
+    ORW_CALL(orw_finetune_refresh(state)); /* v_old <- v */
     return orw_finetune_record(state);
 }
 

@@ -2,6 +2,7 @@
 #ifndef ORW_LOOP_FINETUNE_H
 #define ORW_LOOP_FINETUNE_H
 
+#include "orw/private/trainer.h"
 #include "samples.h"
 
 /* ---- what the loop and the evaluation share ---- */
@@ -108,8 +109,9 @@ enum {
 /* The policy that samples: v_old takes over `average`, a moving average of v (decay 0: v itself), every `refresh`
  * updates. */
 typedef struct orw_behaviour {
-    orw_field field; /* v_old */
-    float *average;
+    orw_field field;     /* v_old */
+    orw_replica weights; /* of that field */
+    float *average;      /* the trainer's; whole between rounds */
     double decay;
     int refresh;
     bool online; /* false: v_old stays the reference */
@@ -155,9 +157,8 @@ typedef struct orw_finetune_state {
     orw_field reference; /* v_ref */
     orw_behaviour behaviour;
     orw_baseline baseline;
-    orw_engine *engine;
-    orw_optimiser *optimiser;
-    float *muon; /* room for its step; NULL: AdamW moves everything */
+    orw_trainer trainer;      /* holds the values of v */
+    orw_optimiser *optimiser; /* the trainer's */
     orw_pace pace;
     int64_t in_pieces;        /* 0: the run was begun by a version that took whole shards, and keeps its bits */
     orw_sample_set samples;   /* of the round */
@@ -168,7 +169,6 @@ typedef struct orw_finetune_state {
     orw_search *search;       /* NULL: there is no budget of reward calls */
     orw_batch *pairs;         /* of samples and prompts (relabel.c), or NULL */
     orw_tape *side;
-    float *gradient; /* [P + ORW_REPORT_SLOTS] */
     int rounds, updates_per_round;
     int64_t round, evaluations; /* rounds made; evaluations of v to draw and to weigh, summed over samples */
     struct {
@@ -194,13 +194,13 @@ void orw_finetune_warn_of_settings(const orw_finetune_state *state); /* before t
 void orw_finetune_warn_of_weights(const orw_finetune_state *state);  /* of the first batch */
 void orw_finetune_clock(orw_finetune_state *state, int phase);       /* time since the last call belongs to `phase` */
 /* The steps of a round (paper, Algorithm 1). A round that goes on takes the first three again, and finds their pieces
- * done. Collective, but for _refresh. */
+ * done. Collective. */
 orw_status orw_finetune_draw(orw_finetune_state *state);        /* x1 ~ q_old */
 orw_status orw_finetune_score(orw_finetune_state *state);       /* r(x1) */
 orw_status orw_finetune_weigh(orw_finetune_state *state);       /* w = F(r) over the global batch */
 orw_status orw_finetune_update(orw_finetune_state *state);      /* one gradient step at fresh t and x0 */
 int64_t orw_weigh_evaluations(const orw_finetune_state *state); /* of v, in a round, summed over samples */
-void orw_finetune_refresh(orw_finetune_state *state); /* v_old <- v, or its average, when so many updates passed */
+orw_status orw_finetune_refresh(orw_finetune_state *state);     /* v_old <- v, or its average, when it is due */
 /* finetune.relabel: its part of orw_minibatch_fits; state->pairs, where the set has `prompts`. */
 orw_status orw_relabel_fits(const orw_method *method, const orw_plan *plan, int minibatch, int prompts);
 orw_status orw_relabel_open(orw_finetune_state *state);

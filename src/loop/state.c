@@ -37,11 +37,12 @@ static orw_status open_work(orw_finetune_state *state) {
     ORW_CALL(orw_work_open(setup->place, "round", &state->round, most, work));
     work->keep = orw_config_has(setup->place->config, "checkpoint.keep") &&
                  orw_config_bool(setup->place->config, "checkpoint.keep");
-    ORW_CALL(orw_checkpoint_add_floats(work->checkpoint, "values", state->field.values, P));
-    ORW_CALL(orw_checkpoint_add_floats(work->checkpoint, "average", state->behaviour.average, P));
-    ORW_CALL(orw_checkpoint_add_floats(work->checkpoint, "behaviour", state->behaviour.field.values, P));
+    ORW_CALL(orw_trainer_save_weights_in(&state->trainer, work->checkpoint));
+    ORW_CALL(
+        orw_checkpoint_add_replica(work->checkpoint, "behaviour", state->trainer.partition, &state->behaviour.weights));
+    /* Ranks that share the reference all read the bytes into it that it has already. */
     ORW_CALL(orw_checkpoint_add_floats(work->checkpoint, "reference", setup->reference, P));
-    ORW_CALL(orw_optimiser_save_in(state->optimiser, work->checkpoint));
+    ORW_CALL(orw_trainer_save_optimiser_in(&state->trainer, work->checkpoint));
     ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "round", &state->round, 1));
     ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "evaluations", &state->evaluations, 1));
     ORW_CALL(orw_checkpoint_add_floats(work->checkpoint, "baseline", state->baseline.state.moments,
@@ -102,19 +103,18 @@ static orw_status resume(orw_finetune_state *state) {
     return orw_comm_agree(state->comm, orw_comm_rank(state->comm) == 0 ? orw_make_directories(samples) : ORW_OK);
 }
 
-static orw_status allocate(orw_finetune_state *state) {
+/* The outcome is agreed. Collective. */
+static orw_status open_weights(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
-    size_t P = orw_network_size(setup->network);
-    float **vectors[] = {&state->field.values, &state->behaviour.field.values, &state->behaviour.average};
-    for (int i = 0; i < 3; i++) {
-        *vectors[i] = orw_network_values(setup->network);
-        if (!*vectors[i]) return orw_error(ORW_ERR_SYSTEM, "no memory for a model of %zu parameters", P);
-        memcpy(*vectors[i], setup->reference, P * sizeof(float));
-    }
-    state->gradient = aligned_alloc(64, (P + ORW_REPORT_SLOTS) * sizeof(float));
-    if (!state->gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a gradient of %zu parameters", P);
-    if (orw_asks_for(setup->place->config, "finetune.optimiser")) ORW_CALL(orw_muon_room(setup->network, &state->muon));
-    return orw_optimiser_create(P, &state->optimiser);
+    orw_behaviour *behaviour = &state->behaviour;
+    ORW_CALL(orw_trainer_open(state->comm, &state->batch->plan, setup->network, setup->reference,
+                              orw_asks_for(setup->place->config, "finetune.optimiser"), &state->trainer));
+    ORW_CALL(orw_replica_create(state->comm, orw_network_size(setup->network), setup->reference, &behaviour->weights));
+    state->optimiser = state->trainer.optimiser;
+    state->field.values = state->trainer.values.data;
+    behaviour->average = state->trainer.average.data;
+    behaviour->field.values = behaviour->weights.data;
+    return ORW_OK;
 }
 
 static orw_status check(orw_finetune_state *state) {
@@ -131,11 +131,10 @@ static orw_status check(orw_finetune_state *state) {
     return orw_tape_create(&state->side);
 }
 
-/* All but the samples. Not collective. */
+/* All but the samples and the weights. Not collective. */
 static orw_status open_rest(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     const orw_plan *plan = &state->batch->plan;
-    ORW_CALL(allocate(state));
     orw_optimiser_configure(state->optimiser, setup->place->config, "finetune",
                             (int64_t)state->rounds * state->updates_per_round);
     if (setup->method->ratio_points) ORW_CALL(orw_batch_keep_log_ratio(state->batch));
@@ -147,7 +146,6 @@ static orw_status open_rest(orw_finetune_state *state) {
     state->scaled = malloc(2 * (size_t)lesson * sizeof *state->scaled);
     if (!state->out || !state->scaled)
         return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", plan->batch);
-    ORW_CALL(orw_engine_create(state->comm, plan, orw_network_size(setup->network), &state->engine));
     return open_work(state);
 }
 
@@ -178,6 +176,7 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
         ORW_CALL(orw_rollouts_open(&state->samples, state->sampler.solver.steps));
     orw_warn_of_idle_ranks(state->comm, state->batch->plan.shards, orw_useful_ranks(config, state->batch->D),
                            "the rounds of fine-tuning");
+    ORW_CALL(open_weights(state));
     ORW_CALL(orw_comm_agree(state->comm, open_rest(state)));
     ORW_CALL(orw_search_open(state));
     return resume(state);
@@ -186,19 +185,14 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
 void orw_finetune_close(orw_finetune_state *state) {
     orw_work_close(&state->work);
     orw_search_destroy(&state->search);
-    orw_engine_destroy(&state->engine);
+    orw_trainer_close(&state->trainer);
     orw_sample_set_close(&state->samples);
     orw_batch_destroy(&state->pairs);
     orw_minibatch_destroy(&state->minibatch);
-    orw_optimiser_destroy(&state->optimiser);
+    orw_replica_clear(&state->behaviour.weights);
     orw_tape_destroy(&state->side);
     free(state->evaluation_columns);
     free(state->metrics_columns);
-    free(state->muon);
     free(state->scaled);
     free(state->out);
-    free(state->gradient);
-    free(state->behaviour.average);
-    free(state->behaviour.field.values);
-    free(state->field.values);
 }

@@ -138,12 +138,6 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
 
 /* ---------------------------------------------------------------- the step -------------------------------------- */
 
-static orw_status step(orw_finetune_state *state) {
-    if (!state->muon) return orw_optimiser_step(state->optimiser, state->field.values, state->gradient);
-    return orw_muon_step_together(state->comm, state->optimiser, state->setup->network, state->field.values,
-                                  state->gradient, state->muon);
-}
-
 /* `status`; where a number has overflowed beside huge weights, its text says so. */
 static orw_status blame_weights(const orw_finetune_state *state, orw_status status) {
     float most = 0;
@@ -156,44 +150,45 @@ static orw_status blame_weights(const orw_finetune_state *state, orw_status stat
 
 /* One gradient step with fresh t and x0, summed over shards in the fixed order. */
 orw_status orw_finetune_update(orw_finetune_state *state) {
-    size_t P = orw_network_size(state->setup->network);
+    const float *report = state->trainer.report;
     round_context context = {state, state->optimiser->step};
-    double reduced = orw_engine_reduce_seconds(state->engine);
+    double reduced = state->trainer.exchange_seconds;
     const int present = orw_batch_present(state->batch);
     const int learnt = state->minibatch ? orw_minibatch_size(state->minibatch) : present;
     if (state->minibatch) orw_minibatch_choose(state->minibatch, state);
-    ORW_CALL(blame_weights(state, orw_engine_gradient(state->engine, shard_loss, &context, state->gradient)));
-    const double left_out = round((double)state->gradient[P + ORW_REPORT_LEFT_OUT] * state->batch->plan.batch);
+    ORW_CALL(blame_weights(state, orw_trainer_gradient(&state->trainer, shard_loss, &context)));
+    const double left_out = round((double)report[ORW_REPORT_LEFT_OUT] * state->batch->plan.batch);
     /* A minibatch may be one sample, several times. */
     if (left_out > 0 && left_out >= learnt && !state->minibatch)
         return orw_error(ORW_ERR_NUMERIC, "round %d, update %lld, seed %llu: no sample has a finite loss; expected one",
                          state->batch->round, (long long)state->optimiser->step,
                          (unsigned long long)state->setup->seed);
-    ORW_CALL(blame_weights(state, step(state)));
-    orw_baseline_learn(&state->baseline, state->gradient + P + ORW_REPORT_BASELINE);
+    ORW_CALL(blame_weights(state, orw_trainer_step(&state->trainer, state->behaviour.decay)));
+    orw_baseline_learn(&state->baseline, report + ORW_REPORT_BASELINE);
     state->sums.updates++;
     state->sums.left_out += left_out;
-    orw_moving_average(P, state->behaviour.decay, state->field.values, state->behaviour.average);
     /* The engine divides by the whole batch, a mean by those that count. */
     const double counted = present - left_out * present / learnt,
                  scale = counted > 0 ? state->batch->plan.batch / counted / state->loss_scale : 0;
-    state->sums.flow += scale * state->gradient[P + ORW_REPORT_FLOW];
-    state->sums.w2 += scale * state->gradient[P + ORW_REPORT_W2];
-    state->sums.loss_evaluations += state->gradient[P + ORW_REPORT_EVALUATIONS];
+    state->sums.flow += scale * report[ORW_REPORT_FLOW];
+    state->sums.w2 += scale * report[ORW_REPORT_W2];
+    state->sums.loss_evaluations += report[ORW_REPORT_EVALUATIONS];
     state->sums.norm += state->optimiser->gradient_norm / state->loss_scale;
     orw_finetune_clock(state, ORW_PHASE_GRADIENT);
-    reduced = orw_engine_reduce_seconds(state->engine) - reduced;
+    reduced = state->trainer.exchange_seconds - reduced;
     state->phase[ORW_PHASE_GRADIENT] -= reduced;
     state->phase[ORW_PHASE_REDUCE] += reduced;
     return ORW_OK;
 }
 
 /* v_old <- v (or its moving average), when so many updates have passed. */
-void orw_finetune_refresh(orw_finetune_state *state) {
+orw_status orw_finetune_refresh(orw_finetune_state *state) {
     orw_behaviour *behaviour = &state->behaviour;
     size_t P = orw_network_size(state->setup->network);
     int64_t after = state->optimiser->step, before = after - state->sums.updates;
-    if (!behaviour->online || after / behaviour->refresh == before / behaviour->refresh) return;
-    for (size_t i = 0; i < P; i++) behaviour->field.values[i] = behaviour->average[i];
+    ORW_CALL(orw_trainer_gather_average(&state->trainer));
+    if (!behaviour->online || after / behaviour->refresh == before / behaviour->refresh) return ORW_OK;
+    ORW_CALL(orw_replica_assign(&behaviour->weights, behaviour->average));
     behaviour->moved = memcmp(behaviour->field.values, state->setup->reference, P * sizeof(float)) != 0;
+    return ORW_OK;
 }

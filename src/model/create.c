@@ -198,6 +198,8 @@ void orw_network_destroy(orw_network **network) {
     orw_network_destroy(&(*network)->autoencoder);
     orw_columns_destroy(&(*network)->columns);
     orw_dictionary_destroy(&(*network)->description);
+    orw_replica_clear(&(*network)->shared_values);
+    orw_replica_clear(&(*network)->shared_frozen);
     free((*network)->frozen);
     free((*network)->parameter);
     free(*network);

@@ -5,6 +5,7 @@
 #define ORW_MODEL_NETWORK_H
 
 #include "orw/model.h"
+#include "orw/private/replica.h"
 #include "orw/tabular.h"
 
 #define ORW_AUTOENCODER_PREFIX "autoencoder." /* of its keys in a flow's description, and of its parameters */
@@ -72,6 +73,7 @@ struct orw_network {
     orw_columns *columns;     /* that a flow of a table's rows carries; NULL: none */
     orw_status status;        /* first failure while adding parameters: checked once, when the network is built */
     void *plan;
+    orw_replica shared_values, shared_frozen; /* after orw_network_share */
 };
 
 /* ---- the table of parameters: each adds NAME.weight and NAME.bias and returns the number of the weight; the bias

@@ -22,5 +22,7 @@ struct orw_comm {
 /* Zeroed memory that the ranks of each node share; each rank releases it with munmap. NULL on all ranks if a node
  * cannot provide it, or if there is only one rank. Collective. */
 orw_status orw_node_memory(const orw_comm *comm, size_t bytes, void **shared);
+/* Afterwards the ranks of a node see what each of them has written there. Collective on the node. */
+orw_status orw_node_barrier(const orw_comm *comm);
 
 #endif

@@ -2,7 +2,6 @@
  * its own, so a rank that unwinds from a failure waits for nobody. */
 #include "orw/private/pool.h"
 
-#include <stdatomic.h>
 #include <stdlib.h>
 #include <sys/mman.h>
 
@@ -64,10 +63,7 @@ static int copy_of(const orw_pool *pool, int rank) {
 }
 
 static orw_status meet_on_node(const orw_pool *pool) {
-    atomic_thread_fence(memory_order_seq_cst);
-    if (pool->shared) ORW_MPI(MPI_Barrier(pool->comm->node));
-    atomic_thread_fence(memory_order_seq_cst);
-    return ORW_OK;
+    return pool->shared ? orw_node_barrier(pool->comm) : ORW_OK;
 }
 
 /* The numbers [first, last) from one copy to the others. */

@@ -79,16 +79,22 @@ orw_status orw_reducer_create(const orw_comm *comm, const orw_plan *plan, size_t
     return ORW_OK;
 }
 
-float *orw_reducer_open(orw_reducer *reducer) {
+static orw_status take_vector(orw_reducer *reducer) {
     if (!reducer->open) {
         size_t bytes = (reducer->length * sizeof(float) + ALIGN - 1) / ALIGN * ALIGN;
         reducer->open =
             reducer->spares > 0 ? reducer->spare[--reducer->spares] : aligned_alloc(ALIGN, bytes ? bytes : ALIGN);
     }
-    if (!reducer->open) {
-        orw_error(ORW_ERR_SYSTEM, "out of memory for a sum of %zu numbers", reducer->length);
-        return NULL;
-    }
+    return reducer->open ? ORW_OK
+                         : orw_error(ORW_ERR_SYSTEM, "out of memory for a sum of %zu numbers", reducer->length);
+}
+
+orw_status orw_reducer_reserve(orw_reducer *reducer) {
+    return reducer->plan.first < reducer->plan.last ? ORW_OK : take_vector(reducer);
+}
+
+float *orw_reducer_open(orw_reducer *reducer) {
+    if (take_vector(reducer) != ORW_OK) return NULL;
     memset(reducer->open, 0, reducer->length * sizeof(float));
     return reducer->open;
 }
@@ -99,11 +105,21 @@ void orw_reducer_close(orw_reducer *reducer) {
     reducer->depth = push(reducer->stack, reducer->depth, leaf, reducer->plan.shards, reducer->root, merge, reducer);
 }
 
+orw_status orw_reduce_check_complete(const orw_reducer *reducer) {
+    if (reducer->next == reducer->plan.last) return ORW_OK;
+    return orw_error(ORW_ERR_INTERNAL, "reduction finished after shard %d, expected shards %d to %d", reducer->next - 1,
+                     reducer->plan.first, reducer->plan.last - 1);
+}
+
+void orw_reduce_reset(orw_reducer *reducer) {
+    for (int i = 0; i < reducer->depth; i++) reducer->spare[reducer->spares++] = reducer->stack[i].data;
+    reducer->depth = 0;
+    reducer->next = reducer->plan.first;
+}
+
 orw_status orw_reducer_finish(orw_reducer *reducer, float *sum) {
     double began = orw_seconds();
-    if (reducer->next != reducer->plan.last)
-        return orw_error(ORW_ERR_INTERNAL, "reduction finished after shard %d, expected shards %d to %d",
-                         reducer->next - 1, reducer->plan.first, reducer->plan.last - 1);
+    ORW_CALL(orw_reduce_check_complete(reducer));
     const bool owns = reducer->plan.first < reducer->plan.last;
     if (owns && reducer->ranks == 1)
         memcpy(sum, reducer->stack[0].data, reducer->length * sizeof *sum);
@@ -115,9 +131,7 @@ orw_status orw_reducer_finish(orw_reducer *reducer, float *sum) {
         }
     if (reducer->ranks < orw_comm_size(reducer->comm))
         ORW_CALL(orw_comm_broadcast(reducer->comm, sum, reducer->length * sizeof *sum));
-    for (int i = 0; i < reducer->depth; i++) reducer->spare[reducer->spares++] = reducer->stack[i].data;
-    reducer->depth = 0;
-    reducer->next = reducer->plan.first;
+    orw_reduce_reset(reducer);
     reducer->seconds += orw_seconds() - began;
     return ORW_OK;
 }

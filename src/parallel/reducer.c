@@ -12,7 +12,7 @@ void orw_reducer_destroy(orw_reducer **reducer) {
     free(r->open);
     free(r->pieces);
     free(r->piece_first);
-    free(r->counts);
+    free(r->segments);
     free(r->requests);
     free(r->received);
     free(r);

@@ -3,7 +3,7 @@
 #ifndef ORW_PARALLEL_REDUCER_H
 #define ORW_PARALLEL_REDUCER_H
 
-#include "orw/parallel.h"
+#include "orw/private/partition.h"
 
 enum {
     REDUCE_DEPTH = 64,     /* pieces of one rank: at most two per level */
@@ -28,10 +28,11 @@ struct orw_reducer {
     float *open;                /* being filled */
     float *spare[REDUCE_DEPTH]; /* vectors to use again */
     int spares;
-    bool halving;         /* by halving; else pairwise */
-    orw_piece *pieces;    /* of all ranks, in order of shards */
-    int *piece_first;     /* rank r owns pieces [piece_first[r], piece_first[r + 1]) */
-    int *counts, *starts; /* pairwise: segments of a slab by rank */
+    bool halving;        /* by halving; else pairwise */
+    orw_piece *pieces;   /* of all ranks, in order of shards */
+    int *piece_first;    /* rank r owns pieces [piece_first[r], piece_first[r + 1]) */
+    orw_slice *segments; /* pairwise: what each rank adds up in this exchange */
+    size_t segment;      /* most floats of a message that `received` has room for */
     MPI_Request *requests;
     float *received;
     orw_traffic sent;
@@ -43,6 +44,13 @@ void orw_reduce_add(float *restrict left, const float *restrict right, size_t co
 orw_status orw_reduce_send(orw_reducer *reducer, const float *from, size_t count, int to, int tag,
                            MPI_Request *request);
 
+/* Sends from[count] to another rank, and receives into[expected] from it. */
+orw_status orw_reduce_swap(orw_reducer *reducer, int other, const float *from, size_t count, float *into,
+                           size_t expected);
+/* Before the exchange: have all of this rank's shards been added? After it: makes ready for the next sum. */
+orw_status orw_reduce_check_complete(const orw_reducer *reducer);
+void orw_reduce_reset(orw_reducer *reducer);
+
 /* Is the tree between the ranks a full binary one: a power of two of them, each with one node, all of one level? */
 bool orw_reduce_can_halve(const orw_reducer *reducer);
 /* Each: memory for the way chosen, then floats [start, start + count) of the sum on all ranks. The second is
@@ -51,5 +59,7 @@ orw_status orw_reduce_prepare_halving(orw_reducer *reducer);
 orw_status orw_reduce_by_halving(orw_reducer *reducer, size_t start, size_t count, float *sum);
 orw_status orw_reduce_prepare_pairs(orw_reducer *reducer);
 orw_status orw_reduce_by_pairs(orw_reducer *reducer, size_t start, size_t count, float *sum);
+/* The first half of that: rank r gets segments[r] of the sum. Collective. */
+orw_status orw_reduce_segments(orw_reducer *reducer, float *sum);
 
 #endif

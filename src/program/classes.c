@@ -6,6 +6,7 @@
 #include "classes.h"
 #include "frame.h"
 #include "orw/private/prompted.h"
+#include "orw/private/shared_weights.h"
 #include "samples.h"
 
 /* Labels without a name are called by their number. */
@@ -179,7 +180,8 @@ static orw_status make_base(orw_experiment *self, const orw_place *place) {
                                 .width = shape->width,
                                 .channels = shape->channels,
                                 .condition_width = ((const orw_classes *)self->own)->classes > 0};
-    return orw_pretrain_generator(place, &none, &self->base);
+    ORW_CALL(orw_pretrain_generator(place, &none, &self->base));
+    return orw_network_share(place->comm, self->base.network, &self->base.values);
 }
 
 static orw_status pretrain(orw_experiment *self, const orw_place *place) {

@@ -1,6 +1,7 @@
 /* latent.c - an experiment's base model: a flow in pixels, or in the latents of an autoencoder, which is a stage before
  * it. */
 #include "frame.h"
+#include "orw/private/shared_weights.h"
 
 orw_status orw_experiment_autoencoder(orw_experiment *self, orw_model *autoencoder) {
     ORW_LOCAL(orw_place_clear) orw_place place = {0};
@@ -12,9 +13,14 @@ orw_status orw_experiment_autoencoder(orw_experiment *self, orw_model *autoencod
                      "and no base.init");
 }
 
-orw_status orw_experiment_pretrain(orw_experiment *self, const orw_place *place) {
+static orw_status pretrain(orw_experiment *self, const orw_place *place) {
     ORW_LOCAL(orw_model_clear) orw_model autoencoder = {.network = NULL};
     if (!orw_has_autoencoder_stage(self->program->config)) return orw_pretrain(place, self->images.train, &self->base);
     ORW_CALL(orw_experiment_autoencoder(self, &autoencoder));
     return orw_pretrain_latent(place, self->images.train, &autoencoder, &self->base);
+}
+
+orw_status orw_experiment_pretrain(orw_experiment *self, const orw_place *place) {
+    ORW_CALL(pretrain(self, place));
+    return orw_network_share(place->comm, self->base.network, &self->base.values);
 }

@@ -52,6 +52,26 @@ orw_status orw_checkpoint_add_floats(orw_checkpoint *checkpoint, const char *nam
     return add(checkpoint, (piece){.type = FLOATS, .data = data, .count = count}, name);
 }
 
+orw_status orw_checkpoint_add_slices(orw_checkpoint *checkpoint, const char *name, const orw_partition *partition,
+                                     float *data) {
+    const size_t count = orw_partition_length(partition);
+    return add(checkpoint, (piece){.type = FLOATS, .data = data, .count = count, .partition = partition}, name);
+}
+
+orw_status orw_checkpoint_add_replica(orw_checkpoint *checkpoint, const char *name, const orw_partition *partition,
+                                      const orw_replica *replica) {
+    ORW_CALL(orw_checkpoint_add_slices(checkpoint, name, partition, replica->data));
+    checkpoint->pieces[checkpoint->count - 1].replica = replica;
+    return ORW_OK;
+}
+
+void orw_checkpoint_trim(const orw_checkpoint *checkpoint) {
+    for (int i = 0; i < checkpoint->count; i++) {
+        const piece *p = &checkpoint->pieces[i];
+        if (p->partition && !p->replica) orw_partition_trim(p->partition, p->data);
+    }
+}
+
 void orw_checkpoint_may_lack(orw_checkpoint *checkpoint, const char *name) {
     for (int i = 0; i < checkpoint->count; i++)
         if (strcmp(checkpoint->pieces[i].name, name) == 0) checkpoint->pieces[i].may_lack = true;
@@ -200,4 +220,18 @@ orw_status orw_checkpoint_save(const orw_checkpoint *checkpoint, const char *dir
     if (status == ORW_OK) status = orw_commit_file(partial, newest);
     if (status != ORW_OK) orw_h5_discard(newest);
     return status;
+}
+
+orw_status orw_checkpoint_save_all(const orw_comm *comm, const orw_checkpoint *checkpoint, const char *directory) {
+    ORW_CALL(orw_comm_agree(comm, ORW_OK)); /* no rank reads a replica any more */
+    for (int i = 0; i < checkpoint->count; i++) {
+        const piece *p = &checkpoint->pieces[i];
+        if (p->replica)
+            ORW_CALL(orw_replica_all_gather(p->replica, p->partition));
+        else if (p->partition)
+            ORW_CALL(orw_partition_gather(p->partition, p->data));
+    }
+    const orw_status status = orw_comm_rank(comm) == 0 ? orw_checkpoint_save(checkpoint, directory) : ORW_OK;
+    orw_checkpoint_trim(checkpoint);
+    return orw_comm_agree(comm, status);
 }

@@ -6,6 +6,7 @@
 #include <limits.h>
 
 #include "h5.h"
+#include "orw/private/checkpoint_slices.h"
 
 typedef enum piece_type { FLOATS, INTEGERS, TABLE, IDENTITY, TEXT } piece_type;
 extern const char *const orw_piece_type[]; /* their names */
@@ -18,6 +19,9 @@ typedef struct piece {
     char *text;           /* IDENTITY */
     char *found;          /* IDENTITY, while a file is being read: its text, where that differs */
     bool may_lack, lacks; /* may a file be without it; is that which is being read? */
+    /* FLOATS that are divided among the ranks, and the replica that holds them; else NULL. */
+    const orw_partition *partition;
+    const orw_replica *replica;
 } piece;
 
 struct orw_checkpoint {
@@ -25,6 +29,7 @@ struct orw_checkpoint {
     int count;
     bool may_change; /* settings in identities */
     char *changes;   /* what did; NULL: nothing */
+    char digest[17]; /* of the file that was read last */
 };
 
 /* A piece as an HDF5 array. Identity texts are arrays of bytes: they may be long. */
@@ -41,6 +46,8 @@ form orw_piece_form(const piece *p);
 orw_status orw_piece_columns(const orw_table *table, char **text);
 /* XXH64 over name, type, count and bytes of every piece: equal states have equal digests, whatever file they lie in. */
 uint64_t orw_checkpoint_digest(const orw_checkpoint *checkpoint);
+/* Gives back the memory of other ranks' slices, which rank 0 needs to write or check a file. */
+void orw_checkpoint_trim(const orw_checkpoint *checkpoint);
 /* DIRECTORY/name; name: NEWEST, PREVIOUS. */
 orw_status orw_checkpoint_path(const char *directory, const char *name, char path[PATH_MAX]);
 

@@ -106,8 +106,22 @@ static orw_status read_piece(hid_t group, const char *path, piece *p) {
     return f.bytes ? orw_h5_read(group, p->name, f.memory, (void *)(uintptr_t)f.data) : ORW_OK;
 }
 
-static orw_status read_pieces(hid_t group, const char *path, orw_checkpoint *checkpoint) {
-    char said[17], found[17];
+static orw_status read_own_slice(hid_t group, const piece *p) {
+    const orw_slice own = orw_partition_own(p->partition);
+    const hsize_t first = own.first, count = own.count;
+    if (count == 0) return ORW_OK;
+    const hid_t set = H5Dopen2(group, p->name, H5P_DEFAULT), space = set < 0 ? H5I_INVALID_HID : H5Dget_space(set);
+    const bool read = space >= 0 && H5Sselect_hyperslab(space, H5S_SELECT_SET, &first, NULL, &count, NULL) >= 0 &&
+                      H5Dread(set, H5T_NATIVE_FLOAT, space, space, H5P_DEFAULT, p->data) >= 0;
+    const orw_status status = read ? ORW_OK : orw_h5_error("H5Dread");
+    if (space >= 0) H5Sclose(space);
+    if (set >= 0) H5Dclose(set);
+    return status;
+}
+
+/* Unless `whole`, a rank reads only its slices, and relies on the file's seal and on rank 0's check of the digest. */
+static orw_status read_pieces(hid_t group, const char *path, orw_checkpoint *checkpoint, bool whole) {
+    char *said = checkpoint->digest, found[sizeof checkpoint->digest];
     int members = orw_h5_members(group);
     for (int i = 0; i < checkpoint->count; i++) /* identities first: they say best what is wrong */
         if (checkpoint->pieces[i].type == IDENTITY)
@@ -123,20 +137,23 @@ static orw_status read_pieces(hid_t group, const char *path, orw_checkpoint *che
     for (int i = 0; i < checkpoint->count; i++)
         if (checkpoint->pieces[i].type != IDENTITY && !checkpoint->pieces[i].lacks)
             ORW_CALL(check_piece(checkpoint, group, path, &checkpoint->pieces[i]));
-    for (int i = 0; i < checkpoint->count; i++)
-        if (!checkpoint->pieces[i].lacks) ORW_CALL(read_piece(group, path, &checkpoint->pieces[i]));
-    ORW_CALL(read_attribute(group, "xxh64", said, sizeof said));
+    for (int i = 0; i < checkpoint->count; i++) {
+        piece *p = &checkpoint->pieces[i];
+        if (!p->lacks) ORW_CALL(p->partition && !whole ? read_own_slice(group, p) : read_piece(group, path, p));
+    }
+    ORW_CALL(read_attribute(group, "xxh64", said, sizeof found));
+    if (!whole) return ORW_OK;
     snprintf(found, sizeof found, "%016" PRIx64, orw_checkpoint_digest(checkpoint));
     if (strcmp(said, found) != 0)
         return orw_error(ORW_ERR_INPUT, "%s: the digest of its pieces is %s, expected %s", path, found, said);
     return ORW_OK;
 }
 
-static orw_status load(orw_checkpoint *checkpoint, const char *path) {
+static orw_status load(orw_checkpoint *checkpoint, const char *path, bool whole) {
     hid_t file, group = H5I_INVALID_HID;
     ORW_CALL(orw_h5_open(path, "checkpoint", &file));
     orw_status status = orw_h5_open_group(file, path, "pieces", &group);
-    if (status == ORW_OK) status = read_pieces(group, path, checkpoint);
+    if (status == ORW_OK) status = read_pieces(group, path, checkpoint, whole);
     for (int i = 0; i < checkpoint->count; i++) { /* what is saved from now on is ours */
         free(checkpoint->pieces[i].found);
         checkpoint->pieces[i].found = NULL;
@@ -203,7 +220,7 @@ static orw_status load_newest(orw_checkpoint *checkpoint, const char *directory,
     ORW_CALL(choose(directory, chosen));
     if (!*chosen) return ORW_OK;
     ORW_CALL(orw_checkpoint_path(directory, *chosen, path));
-    return load(checkpoint, path);
+    return load(checkpoint, path, true);
 }
 
 orw_status orw_checkpoint_load(orw_checkpoint *checkpoint, const char *directory, bool *found) {
@@ -216,25 +233,22 @@ orw_status orw_checkpoint_load(orw_checkpoint *checkpoint, const char *directory
 
 /* What rank 0 read; an empty name: there was nothing. */
 typedef struct choice {
-    char name[64];
-    uint64_t digest;
+    char name[64], digest[17];
 } choice;
 
 /* Not rank 0: the file of the same name must be the same generation. */
 static orw_status follow(orw_checkpoint *checkpoint, const char *directory, const choice *taken, int rank) {
     char path[PATH_MAX], reason[512];
     ORW_CALL(orw_checkpoint_path(directory, taken->name, path));
-    if (load(checkpoint, path) != ORW_OK) {
+    if (load(checkpoint, path, false) != ORW_OK) {
         snprintf(reason, sizeof reason, "%s", orw_error_text());
         return orw_error(ORW_ERR_SYSTEM, "rank %d cannot go on from the checkpoint that rank 0 has read: %s", rank,
                          reason);
     }
-    uint64_t digest = orw_checkpoint_digest(checkpoint);
-    if (digest == taken->digest) return ORW_OK;
+    if (strcmp(checkpoint->digest, taken->digest) == 0) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM,
-                     "%s: rank %d reads pieces of digest %016" PRIx64 ", rank 0 reads %016" PRIx64
-                     ": expected one directory for all ranks",
-                     path, rank, digest, taken->digest);
+                     "%s: rank %d reads pieces of digest %s, rank 0 reads %s: expected one directory for all ranks",
+                     path, rank, checkpoint->digest, taken->digest);
 }
 
 orw_status orw_checkpoint_load_all(const orw_comm *comm, orw_checkpoint *checkpoint, const char *directory,
@@ -248,13 +262,18 @@ orw_status orw_checkpoint_load_all(const orw_comm *comm, orw_checkpoint *checkpo
         status = load_newest(checkpoint, directory, &chosen);
         if (status == ORW_OK && chosen) {
             snprintf(taken.name, sizeof taken.name, "%s", chosen);
-            taken.digest = orw_checkpoint_digest(checkpoint);
+            memcpy(taken.digest, checkpoint->digest, sizeof taken.digest);
+            orw_checkpoint_trim(checkpoint);
         }
     }
     ORW_CALL(orw_comm_agree(comm, status));
     ORW_CALL(orw_comm_broadcast(comm, &taken, sizeof taken));
     if (!taken.name[0]) return ORW_OK;
     ORW_CALL(orw_comm_agree(comm, rank == 0 ? ORW_OK : follow(checkpoint, directory, &taken, rank)));
+    for (int i = 0; i < checkpoint->count; i++) {
+        const piece *p = &checkpoint->pieces[i];
+        if (p->replica) ORW_CALL(orw_replica_all_gather(p->replica, p->partition));
+    }
     *found = true;
     return ORW_OK;
 }

@@ -3,10 +3,11 @@
 #include <string.h>
 
 #include "orw/place.h"
+#include "orw/private/shared_weights.h"
 
 void orw_model_clear(orw_model *model) {
+    orw_network_free_values(model->network, model->values);
     orw_network_destroy(&model->network);
-    free(model->values);
     model->values = NULL;
 }
 

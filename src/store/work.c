@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/private/checkpoint_slices.h"
 #include "run.h"
 
 /* The code and the machine: whoever computed a result's every bit. */
@@ -138,7 +139,7 @@ static orw_status close_run(orw_work *work) {
 
 orw_status orw_work_save(orw_work *work) {
     const orw_place *place = work->place;
-    return orw_comm_agree(place->comm, writes(work) ? orw_checkpoint_save(work->checkpoint, place->directory) : ORW_OK);
+    return orw_checkpoint_save_all(place->comm, work->checkpoint, place->directory);
 }
 
 orw_status orw_work_stop(orw_work *work) {

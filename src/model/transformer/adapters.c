@@ -107,6 +107,7 @@ orw_status orw_network_adapters(const orw_network *adapted, orw_network **table)
     made->parameters = made->capacity = 0;
     made->numel = 0;
     made->frozen = NULL;
+    made->shared_values = made->shared_frozen = (orw_replica){0};
     made->parameter = calloc((size_t)adapted->parameters, sizeof *made->parameter);
     orw_status status = made->parameter ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a table of adapters");
     for (int i = 0; status == ORW_OK && i < adapted->parameters; i++)
