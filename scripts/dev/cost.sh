@@ -11,9 +11,9 @@ for config in experiments/*/"$1".conf; do
     experiment=$(basename "${config%/*}")
     if [ "$experiment" = theory ] || head -n 1 "$config" | grep -q '^# By request'; then continue; fi
     call=("${BUILD:-build}/bin/${experiment%%-*}" "$config" --out "$out" --quiet)
-    read -r run divided repeated _ _ memory _ < <("${call[@]}" --cost | sed -n 2p)
+    read -r run divided repeated _ _ memory _ node _ < <("${call[@]}" --cost | sed -n 2p)
     "${call[@]}" --run "$run" --stage rewards
     /usr/bin/time -o "$out/time" -f '%U %S %M' "${call[@]}" --run "$run" 2> /dev/null
-    awk -v OFS='\t' -v job="$experiment\t$run" -v a="$divided" -v b="$repeated" -v memory="$memory" \
+    awk -v OFS='\t' -v job="$experiment\t$run" -v a="$divided" -v b="$repeated" -v memory=$((memory + node)) \
         '{ print job, sprintf("%.0f", a + b), sprintf("%.0f", $1 + $2), memory, int($3 / 1024) }' "$out/time"
 done

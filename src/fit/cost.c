@@ -109,15 +109,19 @@ orw_status orw_cost_add_updates(const orw_config *config, const char *section, c
     ORW_CALL(time_step(estimator, network, false, &adamw));
     ORW_CALL(time_step(estimator, network,
                        orw_config_has(config, key) && strcmp(orw_config_raw(config, key), "muon") == 0, &step));
-    /* What Muon takes beyond AdamW is its orthogonalisation, which the ranks divide by matrices. */
-    const double shared = fmax(0, step.seconds - adamw.seconds) * (1 - orw_muon_largest_share(network));
+    /* The ranks divide AdamW's step but for the gradient's norm, and Muon's orthogonalisation by matrices. */
+    const double norm_share = 0.25, copy = (double)(orw_network_size(network) * sizeof(float));
+    const double shared = fmin(step.seconds, adamw.seconds) * (1 - norm_share) +
+                          fmax(0, step.seconds - adamw.seconds) * (1 - orw_muon_largest_share(network));
     estimator->cost->divided += updates * (gradient.seconds + shared);
     estimator->cost->gradients += updates * gradient.seconds;
     estimator->cost->repeated += updates * (step.seconds - shared);
     estimator->cost->update = fmax(estimator->cost->update, gradient.seconds);
     estimator->cost->piece = fmax(estimator->cost->piece, step.seconds);
-    orw_cost_hold(estimator, (vectors + 3 + sums) * (double)(orw_network_size(network) * sizeof(float)) +
-                                 gradient.bytes + other_bytes);
+    /* The ranks of a node have at most both moments between them. Rank 0 gathers them for a checkpoint, which is
+     * covered by the sums, of which several ranks have fewer. The process already holds one of the node's vectors. */
+    estimator->cost->node_bytes = fmax(estimator->cost->node_bytes, (vectors + 3) * copy);
+    orw_cost_hold(estimator, (sums - 1) * copy + gradient.bytes + other_bytes);
     return ORW_OK;
 }
 

@@ -217,11 +217,14 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const double D = (double)self->set.batch->D, image = self->set.images ? (double)orw_image_size(setup) : 0;
     const double rollout = method->point == ORW_POINT_PATH ? 0 : (sampler.solver.steps + 1) * D;
     /* A checkpoint holds the rollouts a second time. */
-    self->estimator->cost->node_bytes = batch * (D + image + 2 * rollout) * sizeof(float);
+    const double samples = batch * (D + image + 2 * rollout) * sizeof(float);
     self->estimator->cost->update = fmax(self->estimator->cost->update, batch * each.decode.seconds);
     const double held = fmax(piece * each.bytes, fixed ? shard * each.forward.bytes : 0);
-    return orw_cost_add_updates(config, "finetune", setup->network, updates,
-                                (orw_unit_cost){learnt * learn, shard * each.train.bytes}, 3, held + evaluation_bytes);
+    ORW_CALL(orw_cost_add_updates(config, "finetune", setup->network, updates,
+                                  (orw_unit_cost){learnt * learn, shard * each.train.bytes}, 3,
+                                  held + evaluation_bytes));
+    self->estimator->cost->node_bytes += samples;
+    return ORW_OK;
 }
 
 static orw_status add_run(trial *self) {

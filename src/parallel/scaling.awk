@@ -5,38 +5,56 @@
 #   forward                      one image: orw bench --filter unet --batch 1
 #   train_sample, train_fixed    per image and per shard, from the same at --batch 4 and --batch 1, without adam
 #   adam, average, add           orw_optimiser_step, orw_moving_average, clearing and adding a vector; best of 5
+#   norm                         the part of adam that sums squares: taken as 0.76 of average, their ratio on a Skylake Xeon
 #   memory_rate, memory_latency  orw bench --filter allreduce on 2 ranks; assumed to hold for all ranks of a node
 #   disk_rate                    902 MB written and synced
 # steps, the batch and the checkpoints' intervals are those of experiments/target_image/paper.conf.
 
 function input(name, value) { return name == "" ? value : name }
 
-# Seconds of one sum of P floats on n ranks, m of them on a node and next to each other.
-function reduction(n, m, within, across) {
-    if (n == 1) return copy
-    if (m > n) m = n
-    within = (1 - 1 / m) * 8 * P / memory_rate
-    across = (1 / m - 1 / n) * 8 * P * m / network_rate
-    return within + across + 2 * log(n) / log(2) * slabs * (n > m ? network_latency : memory_latency)
+function log2(n) { return log(n) / log(2) }
+function latency(n, m) { return n > m ? network_latency : memory_latency }
+
+# Seconds in which a node receives the other nodes' parts of P floats, on n ranks of which m neighbours share a node.
+function across(n, m) { return (1 - m / n) * 4 * P / network_rate }
+
+# memory_rate spreads the additions over both halves of an all-reduce, but the reduce-scatter makes them all. Adding a
+# vector takes as long as averaging one.
+function reduce_scatter(n, m) {
+    return (1 - 1 / m) * 4 * P / memory_rate + (1 - 1 / n) * average / 2 + across(n, m) + log2(n) * slabs * latency(n, m)
 }
 
-# One update of a rank with `shards` shards of one sample: its own passes, then what every rank does alike.
+# Ranks that share the weights only wait for each other. Otherwise each receives all slices but its own.
+function all_gather(n, m) {
+    return across(n, m) + (n / m - 1 + log2(m)) * latency(n, m) + (shared || m == 1 ? 0 : (1 - 1 / m) * 4 * P / memory_rate)
+}
+
+# The passes of a rank with `shards` shards of one sample.
 function passes(shards, reference) { return shards * (train_fixed + train_sample + add + (reference ? forward : 0)) }
-function alike() { return adam + average }
+
+# The gradient's norm visits the ranks one after the other; the rest of the step is divided.
+function optimiser(n, m) { return norm + (n - 1 + log2(n)) * latency(n, m) + (adam - norm + average) / n }
+
+# The weights are gathered on every node and the two moments on rank 0, which writes.
+function checkpoint(n, m, rate) {
+    rate = n > m && network_rate < memory_rate ? network_rate : memory_rate
+    return (2 + tuning) * all_gather(n, m) + (1 - 1 / n) * 8 * P / rate + vectors * 4 * P / disk_rate
+}
 
 # Seconds of an update (and, tuning, of the round around it) on n ranks with `shards` shards each; its parts in part[].
-function seconds(n, shards) {
+function seconds(n, shards, m) {
+    m = n < per_node ? n : per_node
     part[1] = tuning ? shards * steps * forward : 0
     part[2] = passes(shards, tuning)
-    part[3] = reduction(n, per_node)
-    part[4] = alike()
-    part[5] = vectors * 4 * P / disk_rate / every
+    part[3] = reduce_scatter(n, m) + (1 + tuning) * all_gather(n, m) # a round also gathers the average
+    part[4] = optimiser(n, m)
+    part[5] = checkpoint(n, m) / every
     return part[1] + part[2] + part[3] + part[4] + part[5]
 }
 
 # Efficiency: against one rank with the same batch, or, where the batch grows with the ranks, with its own sample.
 function table(title, weak, n, one, total) {
-    printf "\n%s\n\n| ranks | batch | sampling | passes | reduction | alike | checkpoint | seconds | efficiency |\n", title
+    printf "\n%s\n\n| ranks | batch | sampling | passes | communication | optimiser | checkpoint | seconds | efficiency |\n", title
     print "| --- | --- | --- | --- | --- | --- | --- | --- | --- |"
     one = seconds(1, weak ? 1 : 64)
     for (n = 1; n <= (weak ? 1024 : 64); n *= (weak && n >= 64 ? 16 : weak ? 8 : 4)) {
@@ -48,12 +66,12 @@ function table(title, weak, n, one, total) {
 
 function cifar() {
     P = 35746307
-    forward = 0.102; train_sample = 0.217; train_fixed = 0.140; adam = 0.144; average = 0.0145; add = 0.0205; copy = 0.012
+    forward = 0.102; train_sample = 0.217; train_fixed = 0.140; adam = 0.144; average = 0.0145; add = 0.0205; norm = 0.011
 }
 
 function mnist() {
     P = 1075361
-    forward = 0.00722; train_sample = 0.0182; train_fixed = 0.0060; adam = 0.0039; average = 0.0004; add = 0.0004; copy = 0.0001
+    forward = 0.00722; train_sample = 0.0182; train_fixed = 0.0060; adam = 0.0039; average = 0.0004; add = 0.0004; norm = 0.0003
 }
 
 function network(title) {
@@ -69,6 +87,7 @@ function network(title) {
 BEGIN {
     steps = input(steps, 99)                          # solver steps per sample, Euler
     per_node = input(per_node, 32)                    # ranks on a node, a power of two
+    shared = input(shared, 1)                         # 0: shared memory has no room for the weights
     memory_latency = input(memory_latency, 0.55e-6)   # s per message between two ranks of a node
     memory_rate = input(memory_rate, 3.4e9)           # bytes/s of one rank sending, adding included
     network_latency = input(network_latency, 2e-6)    # s; assumed

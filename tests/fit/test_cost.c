@@ -34,10 +34,13 @@ static void check(orw_cost cost, double divided, double repeated, const char *na
 
 int main(void) {
     const char *four_matrices = "hidden=32,32,32,32,32";
-    check(cost_of(four_matrices, "adamw", 9), 20, 10, "every rank repeats AdamW's step");
-    check(cost_of(four_matrices, "muon", 9), 80, 30, "ranks divide three of Muon's four equal matrices");
-    check(cost_of("hidden=32,32", "muon", 9), 20, 90, "a single matrix is not divided");
-    check(cost_of("hidden=8", "muon", 9), 20, 90, "nor is anything without a matrix");
-    check(cost_of(four_matrices, "muon", 0.5), 20, 5, "nor a step that was timed below AdamW's");
+    check(cost_of(four_matrices, "adamw", 9), 27.5, 2.5, "ranks divide AdamW's step but for the norm");
+    check(cost_of(four_matrices, "muon", 9), 87.5, 22.5, "ranks divide three of Muon's four equal matrices");
+    check(cost_of("hidden=32,32", "muon", 9), 27.5, 82.5, "a single matrix is not divided");
+    check(cost_of("hidden=8", "muon", 9), 27.5, 82.5, "nor is anything without a matrix");
+    check(cost_of(four_matrices, "muon", 0.5), 23.75, 1.25, "a step that was timed below AdamW's counts as one of it");
+    ORW_LOCAL(orw_network_destroy) orw_network *network = build("kind=mlp dimension=2", four_matrices);
+    ok(cost_of(four_matrices, "adamw", 9).node_bytes == (double)(4 * orw_network_size(network) * sizeof(float)),
+       "the weights, their average and two moments count once per node");
     return done_testing();
 }

@@ -8,6 +8,8 @@ is "$status:$err" "0:" "the model runs"
 printed=$(printf '%s\n' "$out" | grep '^| [0-9]')
 is "$(sed -n '/^## Scaling/,/^## /p' "$page" | grep '^| [0-9]')" "$(printf '%s\n' "$printed" | sed -n '1p;4p;8p')" "the page has its rows"
 like "$(cat "$page")" "to $(printf '%s\n' "$printed" | sed -n 12p | cut -d '|' -f 10 | tr -d ' ') efficiency on 64 ranks" "and its figure for pre-training"
+like "$(cat "$page")" "to $(awk -v shared=0 -f "$model" /dev/null | grep '^| [0-9]' | sed -n 12p | cut -d '|' -f 10 | tr -d ' ') without shared" \
+    "also where the all-gather reaches every rank"
 is "$(printf '%s\n' "$printed" | grep -c '| 1024 | 1024 |')" 4 "up to 1,024 ranks"
 # Nothing but the passes: they are shared out completely.
 is "$(awk -v network_rate=1e30 -v memory_rate=1e30 -v memory_latency=0 -v network_latency=0 -v disk_rate=1e30 -v steps=100000 -f "$model" /dev/null |

@@ -49,7 +49,7 @@ is "$status $(printf '%s\n' "$out" | cut -f 1 | paste -sd ' ')" \
 between 2.99 "$(cell long 2) / $(cell short 2)" 3.01 "three times the rounds cost three times as much"
 between 1.001 "$(cell held 2) / $(cell short 2)" 1.07 "alpha adds one evaluation of the network to 16 and more"
 between 9.9 "$(cell steps 4) / $(cell short 4)" 10.1 "the longest piece goes by the solver's steps"
-between 304 "$(cell large 8)" 306 "100,000 latents and their images take 305 MiB of a node"
+between 303 "$(cell large 8) - $(cell short 8)" 307 "100,000 latents and their images take 305 MiB of a node"
 
 printf '#!/bin/sh\ntouch ran\n' > scorer
 chmod +x scorer

@@ -36,7 +36,7 @@ orw_status orw_cost_remember(orw_estimator *estimator, const char *name, orw_uni
 double orw_cpu_seconds(void);
 
 /* Adds so many updates by the optimiser of `section`, each with a gradient that costs `gradient` in all, of which one
- * shard's tape is held. `vectors`: copies of the parameters beside the gradient, its sums and the optimiser's. */
+ * shard's tape is held. `vectors`: copies of the weights on a node, beside the one that the process has now. */
 orw_status orw_cost_add_updates(const orw_config *config, const char *section, const orw_network *network,
                                 double updates, orw_unit_cost gradient, int vectors, double other_bytes);
 void orw_cost_hold(orw_estimator *estimator, double bytes); /* so many at once, beside what the process has now */
