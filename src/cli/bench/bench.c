@@ -21,7 +21,7 @@ static const char usage[] =
     "  --seconds S      of repetitions per measurement (default 1); never fewer than three repetitions\n"
     "  --clock C        wall (default): time that passes; cpu: time that the process was given a core for, which is "
     "the\n"
-    "                   better judge on a machine that others use (allreduce, loop: always wall)\n"
+    "                   better judge on a machine that others use (allreduce, loop: wall, except rounds_run)\n"
     "  --precision P    f32 (default), or bf16: what operands of the models' and operators' products are rounded to\n"
     "  --list           case, metric and meaning of all measurements, without measuring\n"
     "\n"

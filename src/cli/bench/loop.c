@@ -57,6 +57,7 @@ typedef struct loop {
     orw_model flow, classifier, judge;
     orw_reward *reward;
     char directory[ORW_PATH];
+    double run_seconds; /* of the last run with its start and end, on the chosen clock */
 } loop;
 
 /* ---------------------------------------------------------------- what the loop needs --------------------------- */
@@ -181,7 +182,9 @@ static orw_status run_rounds(loop *self, const char *name, int rounds, cli_table
                                       .method = &method,
                                       .seed = 1};
     orw_log_enable(false); /* its progress is not ours */
+    const double began = orw_bench_seconds();
     status = orw_finetune(&setup);
+    self->run_seconds = orw_bench_seconds() - began;
     orw_log_enable(orw_comm_rank(self->comm) == 0);
     if (status == ORW_OK && orw_comm_rank(self->comm) == 0) status = orw_cli_table_read(file, "timing", timing);
     return orw_comm_agree(self->comm, status);
@@ -250,7 +253,9 @@ static orw_status print_rows(const orw_bench *bench, const orw_bench_item *item,
     orw_bench_row(bench, item, "_batch", orw_config_int(self->config, "finetune.batch"), "samples");
     orw_bench_row(bench, item, "_ranks", orw_comm_size(self->comm), "ranks");
     orw_bench_row(bench, item, "_memory", orw_bench_memory_peak(), "MiB");
-    return self->which == &in_latents ? print_operations(bench, item, self, total / (double)last) : ORW_OK;
+    if (self->which != &in_latents) return ORW_OK;
+    orw_bench_row(bench, item, "_run", (double)timing->rows / self->run_seconds, "rounds/s");
+    return print_operations(bench, item, self, total / (double)last);
 }
 
 /* A short run; where it was over before its time, a second one that fills it. */
