@@ -156,6 +156,38 @@ static bool direct_forward(orw_tape *tape, const struct extents *e, const float 
     return true;
 }
 
+static bool grey_forward(orw_tape *tape, const struct extents *e, const float *x, const float *w, const float *b,
+                         float *y) {
+    const size_t width = (size_t)e->width, height = (size_t)e->height, row = width + 2;
+    const orw_arena_mark mark = orw_tape_save(tape);
+    float *padded = orw_tape_floats(tape, (height + 2) * row);
+    if (!padded) return false;
+    memset(padded, 0, (height + 2) * row * sizeof *padded);
+    struct orw_convolution plan = {.input = padded + (size_t)e->ahead * (row + 1),
+                                   .input_row = (size_t)e->stride * row,
+                                   .stride = e->stride,
+                                   .weights = w,
+                                   .initial = b,
+                                   .output = y,
+                                   .output_row = (size_t)e->columns * (size_t)e->outputs,
+                                   .output_pixel = (size_t)e->outputs,
+                                   .rows = e->rows,
+                                   .columns = e->columns,
+                                   .outputs = e->outputs};
+    for (int i = 0; i < e->images; i++, x += height * width, plan.output += (size_t)e->rows * plan.output_row) {
+        e->kernels->copy_rows(x, width, padded + row + 1, row, height, e->width, false);
+        e->kernels->convolve_grey(&plan);
+    }
+    orw_tape_restore(tape, mark);
+    return true;
+}
+
+static bool forward(orw_tape *tape, const struct extents *e, const float *x, const float *w, const float *b, float *y) {
+    if (orw_winograd_suits(e)) return orw_winograd_forward(tape, e, x, w, b, y);
+    const bool grey = e->channels == 1 && e->kernels->operands == ORW_F32 && !is_narrow(e);
+    return (grey ? grey_forward : direct_forward)(tape, e, x, w, b, y);
+}
+
 /* ---- backward ---- */
 
 /* The input gradient is a convolution of the output gradient with the transposed weights. With stride 2 each parity of
@@ -343,9 +375,7 @@ static orw_tensor *convolution(orw_tape *tape, orw_tensor *x, orw_tensor *w, orw
     orw_tensor *y = orw_tape_tensor(tape, 4, (int[]){e->images, e->rows, e->columns, e->outputs});
     if (!y) return NULL;
     orw_tape_count(tape, 1, multiply_adds(e));
-    if (!(orw_winograd_suits(e) ? orw_winograd_forward : direct_forward)(tape, e, x->data, w->data, b ? b->data : NULL,
-                                                                         y->data))
-        return NULL;
+    if (!forward(tape, e, x->data, w->data, b ? b->data : NULL, y->data)) return NULL;
     if (!orw_tape_follows(tape, x) && !orw_tape_follows(tape, w) && !orw_tape_follows(tape, b)) return y;
     struct convolution *record = orw_tape_remember(tape, sizeof *record, y, convolution_backward);
     if (!record) return NULL;

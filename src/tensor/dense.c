@@ -1,5 +1,5 @@
 /* dense.c - fully connected layers of small networks: y = x W + b with W stored inputs first, so that no operand of the
- * forward pass is packed. */
+ * forward pass is packed. A network's layers follow each other in memory, so each product can prefetch for the next. */
 #include <string.h>
 
 #include "tape.h"
@@ -19,6 +19,10 @@ static const float *operand(orw_tape *tape, const float *x, size_t count) {
     return rounded;
 }
 
+static size_t bytes_of(const orw_tensor *x) {
+    return orw_tensor_count(x) * sizeof *x->data;
+}
+
 /* dx = or += dy W^T */
 static void input_gradient(orw_tape *tape, const orw_tensor *w, const float *dy, int rows, float *dx, bool add) {
     const int inputs = w->shape[0], outputs = w->shape[1];
@@ -36,7 +40,9 @@ static void input_gradient(orw_tape *tape, const orw_tensor *w, const float *dy,
                                                       .summed = outputs,
                                                       .columns = inputs,
                                                       .add = add,
-                                                      .c = dx});
+                                                      .c = dx,
+                                                      .next = (uintptr_t)(w->grad ? w->grad : across),
+                                                      .next_bytes = bytes_of(w)});
 }
 
 /* dw = or += x^T dy */
@@ -51,7 +57,9 @@ static void weight_gradient(const orw_tensor *w, const float *x, const float *dy
                                                       .summed = rows,
                                                       .columns = outputs,
                                                       .add = add,
-                                                      .c = dw});
+                                                      .c = dw,
+                                                      .next = (uintptr_t)w->data - bytes_of(w),
+                                                      .next_bytes = bytes_of(w)});
 }
 
 static void dense_backward(orw_tape *tape, struct node *node) {
@@ -73,6 +81,7 @@ static void dense_backward(orw_tape *tape, struct node *node) {
 
 static bool dense_forward(orw_tape *tape, const struct dense *layer, float *y) {
     const int rows = (int)orw_rows(layer->x), inputs = layer->w->shape[0], outputs = layer->w->shape[1];
+    const size_t first_block = (size_t)(inputs < ORW_DENSE_DEPTH ? inputs : ORW_DENSE_DEPTH) * (size_t)outputs;
     const orw_arena_mark mark = orw_tape_save(tape);
     const struct orw_dense product = {.a = operand(tape, layer->x->data, orw_tensor_count(layer->x)),
                                       .a_row = (size_t)inputs,
@@ -83,7 +92,9 @@ static bool dense_forward(orw_tape *tape, const struct dense *layer, float *y) {
                                       .summed = inputs,
                                       .columns = outputs,
                                       .initial = layer->b ? layer->b->data : NULL,
-                                      .c = y};
+                                      .c = y,
+                                      .next = (uintptr_t)(layer->w->data + first_block),
+                                      .next_bytes = bytes_of(layer->w)};
     if (product.a && product.b) orw_kernels()->multiply_dense(&product);
     orw_tape_restore(tape, mark);
     orw_tape_count(tape, 1, (double)rows * inputs * outputs);

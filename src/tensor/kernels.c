@@ -7,6 +7,7 @@
 #include "kernels_vector.part.h"
 
 #include "kernels_convolution.part.h"
+#include "kernels_grey.part.h"
 #include "kernels_narrow.part.h"
 #include "kernels_normalise.part.h"
 #include "kernels_winograd.part.h"
@@ -42,6 +43,7 @@ const struct orw_kernels TABLE(ORW_KERNELS) = {
     .transpose = transpose_matrix,
     .convolve_narrow = convolve_narrow,
     .convolve_weights_narrow = convolve_weights_narrow,
+    .convolve_grey = convolve_grey,
     .multiply_packed = multiply_packed,
     .pack_rows_half = pack_rows_half,
     .pack_columns_half = pack_columns_half,

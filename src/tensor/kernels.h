@@ -142,7 +142,10 @@ struct orw_dense {
     const float *initial; /* [columns]: what sums start from; NULL: from zero or, with `add`, from c */
     bool add;
     float *c;
+    uintptr_t next; /* memory that is read soon and may be prefetched meanwhile; any address is safe */
+    size_t next_bytes;
 };
+#define ORW_DENSE_DEPTH 64 /* rows of b that are used at a time */
 
 struct orw_kernels {
     const char *name;
@@ -176,6 +179,10 @@ struct orw_kernels {
      * and for the weight gradient a plain image instead of a blocked one. */
     void (*convolve_narrow)(const struct orw_convolution *convolution);
     void (*convolve_weights_narrow)(const struct orw_convolution_weights *convolution);
+
+    /* For one channel, all taps: a plain image with a border of zeros, and weights [tap][output]. Outputs are not
+     * padded, and `initial` may be NULL for zeros. */
+    void (*convolve_grey)(const struct orw_convolution *convolution);
 
     /* Products of large matrices, 16 rows or more. a(row, k) = x[row * step + k], `summed` being whole vectors, or
      * across: x[k * step + row]. Packed it takes rows * summed floats, and up to ORW_BLOCK more are overwritten. b is

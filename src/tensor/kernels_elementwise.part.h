@@ -74,11 +74,32 @@ INLINE int rest(size_t count, size_t i) {
         }                                                                                                              \
     }
 
-MAP(silu, (const float *x, float *y, size_t count), a *sigmoid(a))
 MAP_BACKWARD(silu_backward, (const float *x, const float *dy, float *dx, size_t count, bool add), d *silu_slope(a))
-MAP(hyperbolic_tangent, (const float *x, float *y, size_t count), 2.0f * sigmoid(2.0f * a) - 1.0f)
 MAP(scale_set, (const float *x, float factor, float *y, size_t count), a *factor)
 MAP(scale_add, (const float *x, float factor, float *y, size_t count), load_first(y + i, n) + a * factor)
+
+/* SiLU or tanh of N vectors, of `count` numbers each. */
+INLINE void activate_vectors(const int N, const bool TANH, const float *x, float *y, int count) {
+    vector a[CHAINS], s[CHAINS];
+    EACH(j, N) a[j] = load_first(x + j * WIDTH, count);
+    EACH(j, N) s[j] = TANH ? 2.0f * a[j] : a[j];
+    sigmoids(N, s);
+    EACH(j, N) store_first(y + j * WIDTH, TANH ? 2.0f * s[j] - 1.0f : a[j] * s[j], count);
+}
+
+INLINE void activate(const bool TANH, const float *x, float *y, size_t count) {
+    size_t i = 0;
+    for (; i + CHAINS * WIDTH <= count; i += CHAINS * WIDTH) activate_vectors(CHAINS, TANH, x + i, y + i, WIDTH);
+    for (; i < count; i += WIDTH) activate_vectors(1, TANH, x + i, y + i, rest(count, i));
+}
+
+static void silu(const float *x, float *y, size_t count) {
+    activate(false, x, y, count);
+}
+
+static void hyperbolic_tangent(const float *x, float *y, size_t count) {
+    activate(true, x, y, count);
+}
 
 static void scale(const float *x, float factor, float *y, size_t count, bool add) {
     (add ? scale_add : scale_set)(x, factor, y, count);

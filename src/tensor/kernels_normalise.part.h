@@ -28,14 +28,33 @@ static void channel_moments(const float *x, size_t pixels, int channels, float *
     }
 }
 
-INLINE void normalise_rows(const struct orw_normalise *n, float *y, const bool SILU) {
-    const float *x = n->x;
-    for (size_t i = 0; i < n->pixels; i++, x += n->channels, y += n->channels)
-        for (int c = 0; c < n->channels; c += WIDTH) {
-            const int count = n->channels - c;
-            const vector z =
-                load_first(x + c, count) * load_first(n->scale + c, count) + load_first(n->shift + c, count);
-            store_first(y + c, SILU ? z * sigmoid(z) : z, count);
+/* x scale + shift for `count` channels from c on. Before SiLU the product is rounded, in both loops alike. */
+INLINE vector affine(const bool SILU, const struct orw_normalise *n, const float *x, size_t c, int count) {
+    vector product = load_first(x, count) * load_first(n->scale + c, count);
+#if defined(__AVX2__)
+    if (SILU) __asm__("" : "+v"(product));
+#else
+    (void)SILU;
+#endif
+    return product + load_first(n->shift + c, count);
+}
+
+INLINE void normalise_rows(const struct orw_normalise *given, float *y, const bool SILU) {
+    const struct orw_normalise n = *given; /* which no store can change */
+    const size_t C = (size_t)n.channels, chained = SILU && C % WIDTH == 0 ? n.pixels / CHAINS * CHAINS * C : 0;
+    for (size_t i = 0, c = 0; i < chained; i += CHAINS * WIDTH) {
+        vector z[CHAINS], s[CHAINS];
+        EACH(j, CHAINS) {
+            s[j] = z[j] = affine(SILU, &n, n.x + i + j * WIDTH, c, WIDTH);
+            c = c + WIDTH < C ? c + WIDTH : 0;
+        }
+        sigmoids(CHAINS, s);
+        EACH(j, CHAINS) store(y + i + j * WIDTH, z[j] * s[j]);
+    }
+    for (size_t i = chained; i < n.pixels * C; i += C)
+        for (size_t c = 0; c < C; c += WIDTH) {
+            const vector z = affine(SILU, &n, n.x + i + c, c, (int)(C - c));
+            store_first(y + i + c, SILU ? z * sigmoid(z) : z, (int)(C - c));
         }
 }
 

@@ -128,67 +128,84 @@ INLINE float largest_of(vector v) {
     return m;
 }
 
+/* An exponential is a long chain of dependent steps, more than a core looks ahead. So these functions take N vectors,
+ * at most CHAINS, in place, and make each step on all of them. */
+enum { CHAINS = 4 };
+#define EACH(j, N) UNROLL(4) for (int j = 0; j < (N); j++)
+
 /* 2^x to about two units in the last place, for x at most 127; above, 2^127 or more, or infinity; 2^-126 below -126;
  * NaN stays NaN. */
-INLINE vector power_of_two(vector x) {
-    x = maximum(broadcast(-126.0f), x);
+INLINE void powers_of_two(const int N, vector x[]) {
+    vector n[CHAINS], p[CHAINS];
+    EACH(j, N) x[j] = maximum(broadcast(-126.0f), x[j]);
 #if defined(__AVX512F__)
-    const vector n = (vector)_mm512_roundscale_ps((__m512)x, 0);
+    EACH(j, N) n[j] = (vector)_mm512_roundscale_ps((__m512)x[j], 0);
+    EACH(j, N) x[j] -= n[j];
 #else
-    const vector shifted = minimum(broadcast(127.0f), x) + 12582912.0f, n = shifted - 12582912.0f;
+    EACH(j, N) n[j] = minimum(broadcast(127.0f), x[j]) + 12582912.0f; /* the integer is in the low bits */
+    EACH(j, N) x[j] -= n[j] - 12582912.0f;
 #endif
-    const vector r = x - n;
-    vector p = broadcast(1.535336188319500e-4f);
-    p = p * r + 1.339887440266574e-3f;
-    p = p * r + 9.618437357674640e-3f;
-    p = p * r + 5.550332471162809e-2f;
-    p = p * r + 2.402264791363012e-1f;
-    p = p * r + 6.931472028550421e-1f;
-    p = p * r + 1.0f;
+    EACH(j, N) p[j] = 1.535336188319500e-4f * x[j] + 1.339887440266574e-3f;
+    EACH(j, N) p[j] = p[j] * x[j] + 9.618437357674640e-3f;
+    EACH(j, N) p[j] = p[j] * x[j] + 5.550332471162809e-2f;
+    EACH(j, N) p[j] = p[j] * x[j] + 2.402264791363012e-1f;
+    EACH(j, N) p[j] = p[j] * x[j] + 6.931472028550421e-1f;
+    EACH(j, N) p[j] = p[j] * x[j] + 1.0f;
 #if defined(__AVX512F__)
-    return (vector)_mm512_scalef_ps((__m512)p, (__m512)n);
+    EACH(j, N) x[j] = (vector)_mm512_scalef_ps((__m512)p[j], (__m512)n[j]);
 #else
-    return p * (vector)(((vector_int)shifted << 23) + 0x3f800000);
+    EACH(j, N) x[j] = p[j] * (vector)(((vector_int)n[j] << 23) + 0x3f800000);
 #endif
 }
 
 #if defined(__AVX512F__)
 /* e^x to about one unit in the last place, for x clamped to [-87.3, 88.3] where e^x is a normal number; NaN stays NaN.
- * x = n ln 2 + r with |r| <= ln 2 / 2 (Cody and Waite); e^r by its polynomial; 2^n by its exponent bits. */
-INLINE vector exponential(vector x) {
-    const vector magic = broadcast(12582912.0f); /* 1.5 2^23: adding it rounds to an integer, in the low bits */
-    x = minimum(broadcast(88.3f), maximum(broadcast(-87.3f), x));
-    const vector shifted = x * 1.44269504088896341f + magic;
-    const vector n = shifted - magic;
-    const vector r = (x - n * 0.693359375f) + n * 2.12194440e-4f;
-    vector p = broadcast(1.9875691500e-4f);
-    p = p * r + 1.3981999507e-3f;
-    p = p * r + 8.3334519073e-3f;
-    p = p * r + 4.1665795894e-2f;
-    p = p * r + 1.6666665459e-1f;
-    p = p * r + 5.0000001201e-1f;
-    p = p * (r * r) + r + 1.0f;
-    const vector_int power = ((vector_int)shifted << 23) + 0x3f800000;
-    return p * (vector)power;
+ * x = n ln 2 + r with |r| <= ln 2 / 2 (Cody and Waite); e^r by its polynomial. */
+INLINE void exponentials(const int N, vector x[]) {
+    const vector magic = broadcast(12582912.0f); /* 1.5 2^23: adding it rounds to an integer */
+    vector n[CHAINS], r[CHAINS], p[CHAINS];
+    EACH(j, N) x[j] = minimum(broadcast(88.3f), maximum(broadcast(-87.3f), x[j]));
+    EACH(j, N) n[j] = (x[j] * 1.44269504088896341f + magic) - magic;
+    EACH(j, N) r[j] = x[j] - n[j] * 0.693359375f;
+    EACH(j, N) r[j] += n[j] * 2.12194440e-4f;
+    EACH(j, N) p[j] = 1.9875691500e-4f * r[j] + 1.3981999507e-3f;
+    EACH(j, N) p[j] = p[j] * r[j] + 8.3334519073e-3f;
+    EACH(j, N) p[j] = p[j] * r[j] + 4.1665795894e-2f;
+    EACH(j, N) p[j] = p[j] * r[j] + 1.6666665459e-1f;
+    EACH(j, N) p[j] = p[j] * r[j] + 5.0000001201e-1f;
+    EACH(j, N) p[j] = p[j] * (r[j] * r[j]) + r[j];
+    EACH(j, N) x[j] = (vector)_mm512_scalef_ps((__m512)(p[j] + 1.0f), (__m512)n[j]);
 }
 
-/* 1/x for normal x, to about one unit in the last place: an estimate and a step of Newton's, several times faster than
- * the division. */
-INLINE vector reciprocal(vector x) {
-    const vector estimate = (vector)_mm512_rcp14_ps((__m512)x);
-    return estimate + estimate * (1.0f - x * estimate);
-}
-
-INLINE vector sigmoid(vector x) {
-    return reciprocal(1.0f + exponential(-x));
+/* The reciprocal is an estimate and a step of Newton's, to about one unit in the last place and several times faster
+ * than the division. */
+INLINE void sigmoids(const int N, vector x[]) {
+    vector estimate[CHAINS];
+    EACH(j, N) x[j] = -x[j];
+    exponentials(N, x);
+    EACH(j, N) x[j] += 1.0f;
+    EACH(j, N) estimate[j] = (vector)_mm512_rcp14_ps((__m512)x[j]);
+    EACH(j, N) x[j] = 1.0f - x[j] * estimate[j];
+    EACH(j, N) x[j] = estimate[j] + estimate[j] * x[j];
 }
 #else
 /* e^-x with a relative error of about |x| 6e-8, which the sum makes smaller for x > 0: fewer steps than above, since
  * here silu's time is their number. */
-INLINE vector sigmoid(vector x) {
-    return 1.0f / (1.0f + power_of_two(x * -1.44269504088896341f));
+INLINE void sigmoids(const int N, vector x[]) {
+    EACH(j, N) x[j] *= -1.44269504088896341f;
+    powers_of_two(N, x);
+    EACH(j, N) x[j] = 1.0f / (1.0f + x[j]);
 }
 #endif
+
+INLINE vector power_of_two(vector x) {
+    powers_of_two(1, &x);
+    return x;
+}
+INLINE vector sigmoid(vector x) {
+    sigmoids(1, &x);
+    return x;
+}
 
 /* One round of a transposition: squares of SIDE x SIDE beside the diagonal change places. */
 INLINE void exchange_squares(const int SIDE, vector v[WIDTH]) {

@@ -52,8 +52,8 @@ static void group_moments(const float *mean, const float *squares, size_t pixels
 static void coefficients(const orw_tensor *weight, const orw_tensor *bias, const float *modulation, int channels,
                          int groups, const float *mean, const float *inverse, struct columns *columns) {
     const int width = channels / groups;
-    for (int c = 0; c < channels; c++) {
-        const int g = c / width;
+    for (int c = 0, g = 0; c < channels; c++) {
+        g += c == (g + 1) * width;
         const float m = modulation ? 1 + modulation[c] : 1, shift = modulation ? modulation[channels + c] : 0;
         columns->hat_scale[c] = inverse[g];
         columns->hat_shift[c] = -mean[g] * inverse[g];

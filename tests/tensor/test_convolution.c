@@ -120,6 +120,9 @@ static void checks(void) {
     check(1, 1, 8, 2, 1, 2, true);
     check(1, 5, 1, 4, 3, 2, true);
     check(1, 5, 6, 18, 2, 2, true);
+    check(2, 3, 18, 1, 19, 1, true); /* grey images */
+    check(2, 5, 4, 1, 16, 2, false);
+    check(2, 4, 6, 1, 5, HALVE, true);
     check(2, 2, 2, 3, 5, HALVE, true);
     check(1, 4, 6, 17, 33, HALVE, false);
     check(1, 8, 8, 16, 2, HALVE, true);

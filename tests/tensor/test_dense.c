@@ -61,6 +61,37 @@ static void check_rows(void) {
     orw_tape_destroy(&tape);
 }
 
+/* Several blocks of rows and of inputs. Small integers make every sum exact. */
+static void check_blocks(void) {
+    enum { ROWS = 203, K = 131, N = 83 };
+    static float x[ROWS * K], w[K * N], b[N], dx[ROWS * K], dw[K * N];
+    orw_tape *tape = NULL;
+    for (int i = 0; i < ROWS * K; i++) x[i] = (float)(i % 7 - 3), dx[i] = 1;
+    for (int i = 0; i < K * N; i++) w[i] = (float)(i % 5 - 2), dw[i] = 1;
+    for (int i = 0; i < N; i++) b[i] = (float)i;
+    if (orw_tape_create(&tape) != ORW_OK) return;
+    orw_tape_begin(tape, true);
+    orw_tensor *y =
+        orw_dense(tape, orw_tape_view(tape, x, dx, 2, (int[]){ROWS, K}), orw_tape_view(tape, w, dw, 2, (int[]){K, N}),
+                  orw_tape_view(tape, b, NULL, 1, (int[]){N}));
+    static float dy[ROWS * N], found[ROWS * N];
+    for (int i = 0; i < ROWS * N; i++) dy[i] = (float)(i % 3 - 1), found[i] = y->data[i];
+    int wrong =
+        orw_tape_backward(tape, orw_weighted_sum(tape, orw_reshape(tape, y, 1, (int[]){ROWS * N}), dy), 1) != ORW_OK;
+    for (int i = 0; i < ROWS * N; i++) {
+        for (int k = 0; k < K; k++) {
+            found[i] -= x[i / N * K + k] * w[k * N + i % N];
+            dx[i / N * K + k] -= dy[i] * w[k * N + i % N];
+            dw[k * N + i % N] -= dy[i] * x[i / N * K + k];
+        }
+        wrong += found[i] != b[i % N];
+    }
+    for (int i = 0; i < ROWS * K; i++) wrong += dx[i] != 1;
+    for (int i = 0; i < K * N; i++) wrong += dw[i] != 1;
+    ok(wrong == 0, "a product of several blocks and its gradients are exact");
+    orw_tape_destroy(&tape);
+}
+
 static void checks(void) {
     static const int extents[][3] = {{1, 1, 1}, {8, 7, 18}, {11, 33, 83}, {16, 16, 64}};
     for (size_t e = 0; e < sizeof extents / sizeof *extents; e++) {
@@ -74,8 +105,8 @@ static void checks(void) {
         check_operator(&p, name);
         free_problem(&p);
     }
-    struct problem p = {.run = run_tanh, .reference = plain_tanh, .count = 37};
-    add_input(&p, 1, 37, 0, 0, 0);
+    struct problem p = {.run = run_tanh, .reference = plain_tanh, .count = 85};
+    add_input(&p, 1, 85, 0, 0, 0);
     check_operator(&p, "tanh");
     free_problem(&p);
     p = (struct problem){.run = run_entropy, .reference = entropy, .count = 2};
@@ -83,6 +114,7 @@ static void checks(void) {
     check_operator(&p, "pixel_cross_entropy");
     free_problem(&p);
     check_rows();
+    check_blocks();
 }
 
 int main(void) {
