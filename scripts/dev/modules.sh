@@ -20,6 +20,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
             "context base downloads base relay base driver program " \
             "pages base textfile base home base imported store named base version base diffusion model labels model latent model pipeline store " \
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \
+            "deviation tensor fold model " \
             "columns data dataset data pretrained store resize data tabular data judge metric terms method pool parallel cost fit prompted fit " \
             "blend model solver flow score_cache reward budget loop", pairs, " ")
         for (i = 1; pairs[i]; i += 2) module_of[pairs[i]] = pairs[i + 1]

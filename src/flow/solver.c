@@ -5,6 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/local.h"
+#include "orw/private/fold.h"
+
 const orw_option orw_solver_options[] = {
     {"solver.kind", ORW_CHOICE, "", "midpoint", 0, 0, "euler|midpoint|heun|ab2|ab3|adaptive|abm",
      "ODE solver. Midpoint and heun evaluate the network twice per step; ab2 and ab3 (Adams-Bashforth) once, plus once "
@@ -157,7 +160,10 @@ static orw_status solve_fixed_steps(orw_flow *flow, const orw_solver *solver, fl
 orw_status orw_solve(const orw_field *field, orw_tape *tape, const orw_solver *solver, int batch, float *x,
                      const int *conditions, int64_t *evaluations) {
     orw_flow flow;
-    ORW_CALL(orw_flow_open(field, tape, batch, conditions, solver->guidance, &flow));
+    ORW_LOCAL(orw_free) orw_network *folded = NULL;
+    ORW_CALL(orw_network_fold(field->network, field->values, tape, &folded));
+    const orw_field fixed = {folded ? folded : field->network, field->values};
+    ORW_CALL(orw_flow_open(&fixed, tape, batch, conditions, solver->guidance, &flow));
     orw_status status =
         solver->kind == ORW_ADAPTIVE ? orw_solve_adaptive(&flow, solver, x) : solve_fixed_steps(&flow, solver, x);
     if (evaluations) *evaluations += flow.evaluations;

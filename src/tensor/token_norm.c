@@ -3,6 +3,7 @@
  *
  * A modulation [B,nD] holds n vectors of D numbers for each sample; operators are told which of them they need, so that
  * one linear layer's result serves them all without being cut up. */
+#include "orw/private/deviation.h"
 #include "tape.h"
 
 #include <string.h>
@@ -121,6 +122,32 @@ orw_tensor *orw_rms_norm(orw_tape *tape, orw_tensor *x, orw_tensor *weight, floa
         return orw_tape_fail(tape, ORW_ERR_INTERNAL, "rms_norm: x %s, weight %s", SHAPE(x), SHAPE(weight));
     return token_norm(
         tape, (struct token_norm){.x = x, .vectors = weight, .eps = eps, .columns = weight->shape[0], .samples = 1});
+}
+
+orw_tensor *orw_divide_by_deviation(orw_tape *tape, const orw_tensor *z, const orw_tensor *h, float eps) {
+    enum { ROWS = 8 }; /* at a time, so that the normalised rows, which nobody reads, stay in the first-level cache */
+    if (!z || !h || orw_tape_failed(tape)) return NULL;
+    if (z->rank != 2 || h->rank != 2 || z->shape[0] != h->shape[0])
+        return orw_tape_fail(tape, ORW_ERR_INTERNAL, "divide_by_deviation: z %s, h %s", SHAPE(z), SHAPE(h));
+    const struct orw_kernels *kernels = orw_kernels();
+    const size_t B = orw_rows(z), K = (size_t)orw_last(z), D = (size_t)orw_last(h);
+    orw_tensor *y = orw_tape_tensor(tape, 2, (int[]){(int)B, (int)K + 1});
+    const orw_arena_mark mark = orw_tape_save(tape);
+    float *normed = orw_tape_floats(tape, ROWS * D), moments[2 * ROWS];
+    if (!y || !normed) return NULL;
+    struct orw_row_norm plan = {.columns = (int)D, .eps = eps, .centred = true};
+    for (size_t first = 0; first < B; first += ROWS) {
+        plan.x = h->data + first * D;
+        plan.rows = B - first < ROWS ? B - first : ROWS;
+        kernels->norm_rows(&plan, normed, moments);
+        for (size_t i = 0; i < plan.rows; i++) {
+            float *row = y->data + (first + i) * (K + 1);
+            row[K] = moments[2 * i + 1];
+            kernels->scale(z->data + (first + i) * K, row[K], row, K, false);
+        }
+    }
+    orw_tape_restore(tape, mark);
+    return y;
 }
 
 /* ---- gates ---- */
