@@ -13,6 +13,7 @@ struct orw_comm {
     MPI_Comm node, nodes;
     int *node_of;
     bool warned_of_idle;                /* orw_warn_of_idle_ranks */
+    bool told_of_copies;                /* that shared memory had no room for weights */
     bool began_mpi;                     /* and so will end it */
     struct orw_watch *watch;            /* of other nodes; NULL: none */
     struct orw_share *shares;           /* memory of orw_comm_share */

@@ -11,17 +11,23 @@
 
 enum { LINE = 64 };
 
+static void tell_of_copies(const orw_comm *comm, size_t count) {
+    if (comm->told_of_copies) return;
+    ((orw_comm *)comm)->told_of_copies = true; /* orw_place holds the handle as const; the object is not */
+    orw_log("/dev/shm: no room for %.1f MiB of weights, so every rank keeps a copy of its own",
+            (double)(count * sizeof(float)) / (1 << 20));
+}
+
 orw_status orw_replica_create_shared(const orw_comm *comm, size_t count, const float *initial, orw_replica *replica) {
     void *memory = NULL;
     /* Nodes are numbered in the order of their first ranks. */
     const bool alone = comm->size == 1 || comm->node_of[comm->size - 1] == comm->size - 1;
     *replica = (orw_replica){.comm = comm, .count = count};
-    if (!alone && count > 0) ORW_CALL(orw_node_memory(comm, count * sizeof(float), &memory));
+    if (alone || count == 0) return ORW_OK;
+    ORW_CALL(orw_node_memory(comm, count * sizeof(float), &memory));
     replica->data = memory;
     replica->shared = memory != NULL;
-    if (!alone && count > 0 && !memory)
-        orw_log("/dev/shm: no room for %.3g MiB of weights, so every rank keeps a copy of its own",
-                (double)(count * sizeof(float)) / (1 << 20));
+    if (!memory) tell_of_copies(comm, count);
     return memory ? orw_replica_assign(replica, initial) : ORW_OK;
 }
 
