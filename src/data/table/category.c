@@ -134,6 +134,49 @@ static orw_status infer_kind(orw_typed_column *column, const vocabulary *found, 
                      found->first_word);
 }
 
+/* In lower case, without blanks, and without hyphens or underscores between letters. */
+static void simplify(const char *text, char simple[ORW_COLUMN_NAME + 1]) {
+    for (const char *at = text; *at; at++) {
+        const bool joins = at > text && strchr("-_", *at) && isalpha((unsigned char)at[1]);
+        if (*at != ' ' && !joins) *simple++ = (char)tolower((unsigned char)*at);
+    }
+    *simple = '\0';
+}
+
+/* One letter is added, dropped or replaced, or two are swapped. Names such as "grade A" and "S235" differ on purpose.
+ */
+static bool is_typo(const char *a, const char *b) {
+    if (strlen(a) < 4 || strlen(b) < 4) return false;
+    while (*a && *a == *b) a++, b++;
+    if (isdigit((unsigned char)*a) || isdigit((unsigned char)*b)) return false;
+    if ((*a && strcmp(a + 1, b) == 0) || (*b && strcmp(a, b + 1) == 0)) return true;
+    if (strlen(a) < 2 || strlen(b) < 2) return false;
+    return (a[1] == b[1] || (a[0] == b[1] && a[1] == b[0])) && strcmp(a + 2, b + 2) == 0;
+}
+
+static void warn_of_spellings(const char *path, const char *name, const vocabulary *found, int rows, const float *x) {
+    enum { RARER = 10, MOST_SHOWN = 5 };
+    char one[ORW_COLUMN_NAME + 1], other[ORW_COLUMN_NAME + 1], pairs[ORW_FORMATTED] = "";
+    int uses[ORW_MOST_LEVELS] = {0}, shown = 0;
+    for (int i = 0; i < rows; i++) uses[(int)x[i]]++;
+    for (int k = 0; k < found->count && shown < MOST_SHOWN; k++) {
+        simplify(found->texts[k], one);
+        for (int j = 0; j < found->count; j++) {
+            if (uses[j] < uses[k] + (j >= k) || found->values[j] == found->values[k]) continue;
+            simplify(found->texts[j], other);
+            const bool rare = uses[k] <= uses[j] / RARER;
+            if (strcmp(one, other) == 0 ? !rare && strlen(one) <= 2 : !rare || !is_typo(one, other)) continue;
+            orw_append(pairs, sizeof pairs, "%s'%s' beside '%s'", shown++ ? ", " : "", found->texts[k],
+                       found->texts[j]);
+            break;
+        }
+    }
+    if (shown)
+        orw_warn("%s: column '%s' has %s, which count as different categories; correct the spelling, or confirm the "
+                 "column in data.types",
+                 path, name, pairs);
+}
+
 orw_status orw_category_finish(const orw_table_draft *draft, orw_typed_column *column, float *x) {
     const int rows = draft->table->set.count;
     orw_column_type *type = &column->type;
@@ -150,6 +193,7 @@ orw_status orw_category_finish(const orw_table_draft *draft, orw_typed_column *c
         if (!type->labels) return orw_error(ORW_ERR_SYSTEM, "no memory for %d categories", found.count);
     }
     for (int k = 0; k < found.count && type->labels; k++) ORW_CALL(find_label(type, found.texts[k], &found.values[k]));
+    if (type->labels && !column->declared) warn_of_spellings(draft->path, column->name, &found, rows, x);
     for (int i = 0; i < rows; i++) x[i] = found.values[(int)x[i]];
     return ORW_OK;
 }

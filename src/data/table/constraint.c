@@ -107,6 +107,13 @@ static bool narrow(orw_column_type *type, const orw_constraint *asked) {
     return kept > 0;
 }
 
+/* Further from the range than it is wide. Zero and infinity are the usual ways to lift a bound. */
+static bool is_far(const orw_column_type *type, float bound) {
+    const float width = type->max - type->min;
+    return width > 0 && bound != 0 && fabsf(bound) < FLT_MAX &&
+           (bound < type->min - width || bound > type->max + width);
+}
+
 orw_status orw_constraint_apply(orw_typed_column *column) {
     const orw_constraint *asked = &column->constraint;
     orw_column_type type = column->type;
@@ -122,6 +129,9 @@ orw_status orw_constraint_apply(orw_typed_column *column) {
     if (least > column->type.max || most < column->type.min)
         orw_warn("data.fix: column '%s' is held outside the table's range, %.7g..%.7g", column->name,
                  (double)column->type.min, (double)column->type.max);
+    else if (is_far(&column->type, least) || is_far(&column->type, most))
+        orw_warn("data.fix: column '%s' reaches far beyond the table's range, %.7g..%.7g, where few samples will lie",
+                 column->name, (double)column->type.min, (double)column->type.max);
     column->type = type;
     return ORW_OK;
 }
