@@ -15,7 +15,8 @@
 
 const orw_option orw_python_options[] = {
     {"python.interpreter", ORW_TEXT, "", "python3", 0, 0, NULL,
-     "what runs a python: reward, such as venv/bin/python or uv run python; it needs NumPy",
+     "what runs a python: reward, such as venv/bin/python or uv run python; it needs NumPy. If the default "
+     "has none, /usr/bin/python3 is tried",
      ORW_STAGE_LATER ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
@@ -28,7 +29,7 @@ _Static_assert(5 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's argume
 
 /* The texts of the words behind the interpreter's. */
 typedef struct arguments {
-    char start[160], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[48];
+    char start[768], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[48];
     char listed[][ORW_PATH]; /* the preamble follows them */
 } arguments;
 
@@ -54,10 +55,32 @@ static bool split(const char *argument, arguments *into) {
     return named;
 }
 
-static orw_status find_interpreter(orw_worker *me) {
-    const orw_config *config = me->host->config;
+/* `reproduce.sh setup` and Debian's package give NumPy to the system's Python, which another one on PATH may hide. */
+static const char fallback[] =
+    "import importlib.util, os\n"
+    "_other = '/usr/bin/python3'\n"
+    "if not importlib.util.find_spec('numpy') and os.system(_other + ' -I -c \"import numpy\" 2> /dev/null') == 0:\n"
+    "    if 'trial' in sys.argv[3]: print('python3 has no NumPy, so', _other, 'runs the reward', file=sys.stderr)\n"
+    "    os.execv(_other, [_other, '-c', _start] + sys.argv[1:])\n";
+
+static const char *interpreter_of(const orw_config *config) {
     const char *key = orw_python_options[0].key;
-    const char *line = orw_config_has(config, key) ? orw_config_text(config, key) : orw_python_options[0].preset;
+    return orw_config_has(config, key) ? orw_config_text(config, key) : orw_python_options[0].preset;
+}
+
+/* -c puts the working directory into the search path, where a file could hide a module of Python's own. */
+static void write_start(const orw_config *config, arguments *into) {
+    const char *prepare = "import sys; sys.path[:] = filter(None, sys.path)";
+    const char *serve =
+        ORW_FORMAT("exec(compile(sys.stdin.buffer.read(%zu), 'orw.adapter', 'exec'))", sizeof adapter - 1);
+    orw_append(into->start, sizeof into->start, "%s; ", prepare);
+    if (strcmp(interpreter_of(config), orw_python_options[0].preset) == 0)
+        orw_append(into->start, sizeof into->start, "_start = \"%s; %s\"\n%s", prepare, serve, fallback);
+    orw_append(into->start, sizeof into->start, "%s", serve);
+}
+
+static orw_status find_interpreter(orw_worker *me) {
+    const char *key = orw_python_options[0].key, *line = interpreter_of(me->host->config);
     const bool one_word = strchr(line, ' ') && access(orw_home_expand(line), X_OK) == 0;
     return orw_worker_take_words(me, key, one_word ? ORW_FORMAT("\"%s\"", line) : line);
 }
@@ -101,11 +124,7 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
     me->piece = orw_reward_piece(self, host->config);
     me->tolerant |= orw_on_nan_is(host->config, "skip");
     const bool quiet = trial && prepare_trial(me);
-    /* -c puts the working directory into the search path, where a file could hide a module of Python's own. */
-    snprintf(own->start, sizeof own->start,
-             "import sys; sys.path[:] = filter(None, sys.path); "
-             "exec(compile(sys.stdin.buffer.read(%zu), 'orw.adapter', 'exec'))",
-             sizeof adapter - 1);
+    write_start(host->config, own);
     snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
              quiet ? "quiet" : "", *columns ? "columns" : "", context && context->score_cache ? "budget" : "");
     char **word = me->words, *more[] = {"-c", own->start, (char *)file, own->function, own->flags};

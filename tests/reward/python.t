@@ -144,5 +144,13 @@ fails "words asks for captions, and there are none" "no captions" "$BUILD/bin/or
 fails "'none.py': No such file" "no file" score python:none.py
 fails "python.interpreter: 'no-python': No such file" "no interpreter" score "$f" --set python.interpreter=no-python
 fails "has no NumPy; expected it installed" "Python without NumPy" score "$f" --set "python.interpreter=python3 -I -S"
+if /usr/bin/python3 -I -c 'import numpy' 2> /dev/null; then
+    mkdir bare
+    printf '#!/bin/sh\nexec /usr/bin/python3 -S "$@"\n' > bare/python3
+    chmod +x bare/python3
+    is "$(PATH=$PWD/bare:$PATH && score "$f" > /dev/null 2>&1; echo $?)" 0 "a default Python without NumPy gives way to the system's"
+else
+    skip "/usr/bin/python3 has no NumPy"
+fi
 fails "python.interpreter: found python3, but no reward is python" "a key for nothing" score brightness --set python.interpreter=python3
 done_testing
