@@ -2,8 +2,8 @@
 """examples/designs.conf beside its ablations and other optimisers (docs/designs.md). Called again, it continues.
 
 Of each run it takes the 100 designs with the highest reward that lie 0.1 apart. It prints means over seeds: the judge's mean of
-these designs, with its standard deviation over seeds; the judge's score of the first; their reward; their distance from each
-other; and how many there are. OUT/results has each run's numbers and best design."""
+these designs, with half of its 95% interval; the judge's score of the first; their reward; their distance from each
+other; how many there are; and CPU seconds. OUT/results has each run's numbers and best design."""
 from __future__ import annotations
 
 import argparse
@@ -20,10 +20,12 @@ from pathlib import Path
 import numpy as np
 import pandas as pd
 from scipy.spatial.distance import pdist
+from scipy.stats import t as student
 from threadpoolctl import threadpool_limits
 
 from peers import PEERS, Objective
-from problems import CONCRETE_TESTS, PROBLEMS, Array, Table
+from problems import CONCRETE_TESTS, PROBLEMS, Table
+from rewards import Array
 
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
@@ -35,9 +37,9 @@ OURS: dict[str, list[str]] = {"orw": [], "no-screening": NO_SCREENING, "no-repla
 def run_orw(problem: str, table: Table, calls: int, seed: int, settings: list[str]) -> tuple[Array, Array]:
     """Runs of one seed share their base model."""
     out = Path("orw", f"{problem}-{seed}")
-    keys = [f"data.set=table:{problem}.csv", f"reward=python:{HERE / 'problems.py'}:{problem}", f"python.interpreter={sys.executable}"]
+    keys = [f"data.set=table:{problem}.csv", f"reward=python:{HERE / 'rewards.py'}:{problem}", f"python.interpreter={sys.executable}"]
     keys += [f"finetune.calls={calls}", f"pretrain.seed={seed}", f"run.main.seed={seed}", *settings]
-    for earlier in out.glob("designs/runs/orw-*"):
+    for earlier in [*out.glob("designs/runs/orw-*"), *out.glob("designs/scores")]:
         shutil.rmtree(earlier)
     command = [str(ORW), "run", str(CONFIG), "--out", str(out), *(word for key in keys for word in ("--set", key))]
     done = subprocess.run(command, capture_output=True, text=True, check=False)
@@ -66,26 +68,29 @@ def measure(problem: str, table: Table, rows: Array, scores: Array) -> dict[str,
     }
 
 
-def result(problem: str, method: str, calls: int, seed: int, settings: list[str]) -> dict[str, object]:
+def result(problem: str, method: str, calls: int, seed: int, args: argparse.Namespace) -> dict[str, object]:
     """Stored under a digest of what it depends on."""
     data = Path(f"{problem}.csv")
     if not data.exists():
         PROBLEMS[problem].write(f"{data}.partial")
         Path(f"{data}.partial").rename(data)
-    settings = settings + OURS[method] if method in OURS else []
-    sources = [data, HERE / "problems.py", *([CONFIG, ORW] if method in OURS else [HERE / "peers.py"])]
+    settings = args.set + OURS[method] if method in OURS else []
+    sources = [data, HERE / "problems.py", HERE / "rewards.py", *([CONFIG, ORW] if method in OURS else [HERE / "peers.py"])]
     digest = hashlib.sha256(b"".join(source.read_bytes() for source in sources) + repr(settings).encode()).hexdigest()
     path = Path("results", f"{problem}-{method}-{calls}-{seed}-{digest[:8]}.json")
     if not path.exists():
+        if args.report:
+            return {}
         print(f"{problem}, {method}, {calls} calls, seed {seed}", file=sys.stderr)
-        table = Table(problem)
+        table, began = Table(problem), sum(os.times()[:4])
         if method in OURS:
             rows, scores = run_orw(problem, table, calls, seed, settings)
         else:
             objective = Objective(table, PROBLEMS[problem].reward, calls)
             PEERS[method](table, objective, seed)
             rows, scores = objective.rows, objective.scores
-        path.with_suffix(".partial").write_text(json.dumps(measure(problem, table, rows, scores)))
+        numbers = {"seconds": sum(os.times()[:4]) - began, **measure(problem, table, rows, scores)}
+        path.with_suffix(".partial").write_text(json.dumps(numbers))
         path.with_suffix(".partial").rename(path)
     return {"problem": problem, "calls": calls, "method": method, **json.loads(path.read_text())}
 
@@ -97,13 +102,14 @@ def parse() -> argparse.Namespace:
     parser.add_argument("--problems", nargs="+", choices=list(PROBLEMS), default=list(PROBLEMS))
     parser.add_argument("--methods", nargs="+", choices=[*OURS, *PEERS], default=[*OURS, *PEERS])
     parser.add_argument("--calls", nargs="+", type=int, default=[500, 5000])
-    parser.add_argument("--seeds", nargs="+", type=int, default=[3001, 3002, 3003, 3004, 3005])
+    parser.add_argument("--seeds", nargs="+", type=int, default=[4001, 4002, 4003, 4004, 4005])
     parser.add_argument("--gp-calls", type=int, default=500, help="the largest budget for optuna-gp, whose steps take cubic time")
     parser.add_argument("--set", action="append", default=[], metavar="KEY=VALUE", help="for orw's runs")
+    parser.add_argument("--report", action="store_true", help="print what is finished, and run nothing")
     args = parser.parse_args()
     if "concrete" in args.problems and not (args.concrete and args.concrete.is_file()):
         parser.error("--concrete: expected a file, or --problems without concrete")
-    if "optuna-gp" in args.methods and not importlib.util.find_spec("torch"):
+    if "optuna-gp" in args.methods and not args.report and not importlib.util.find_spec("torch"):
         parser.error("optuna-gp needs PyTorch; install torch, or give --methods without it")
     return args
 
@@ -112,19 +118,21 @@ def main() -> None:
     args = parse()
     threadpool_limits(1)
     (args.out / "results").mkdir(parents=True, exist_ok=True)
-    if "concrete" in args.problems:
-        (args.out / CONCRETE_TESTS).write_bytes(args.concrete.read_bytes())
+    tests = args.out / CONCRETE_TESTS
+    if "concrete" in args.problems and not (tests.exists() and tests.read_bytes() == args.concrete.read_bytes()):
         (args.out / "concrete.csv").unlink(missing_ok=True)
+        tests.write_bytes(args.concrete.read_bytes())
     os.chdir(args.out)
     runs = [
-        result(problem, method, calls, seed, args.set)
+        result(problem, method, calls, seed, args)
         for calls, method, problem, seed in itertools.product(args.calls, args.methods, args.problems, args.seeds)
         if method != "optuna-gp" or calls <= args.gp_calls
     ]
-    keys, numbers = ["problem", "calls", "method"], ["judge", "best", "reward", "diversity", "designs"]
+    keys, numbers = ["problem", "calls", "method"], ["judge", "best", "reward", "diversity", "designs", "seconds"]
     groups = pd.DataFrame(runs, columns=keys + numbers).groupby(keys)
     summary = groups.mean()
-    summary.insert(1, "sd", groups["judge"].std())
+    summary.insert(0, "seeds", groups["judge"].count())
+    summary.insert(2, "interval", student.ppf(0.975, summary["seeds"] - 1) * groups["judge"].sem())
     print(summary.round(2).to_string())
 
 

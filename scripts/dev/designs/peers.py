@@ -8,7 +8,8 @@ import numpy as np
 from scipy.spatial.distance import cdist, pdist
 from scipy.stats import rankdata
 
-from problems import Array, Table
+from problems import Table
+from rewards import Array
 
 
 class Objective:

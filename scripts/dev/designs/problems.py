@@ -2,19 +2,18 @@
 from __future__ import annotations
 
 import importlib
-import sys
+import shutil
 from collections.abc import Callable
 from dataclasses import dataclass
 from functools import cache
 from pathlib import Path
-from typing import Any, TypeAlias
+from typing import Any
 
 import numpy as np
 import pandas as pd
-from numpy.typing import NDArray
 
-Array: TypeAlias = NDArray[np.float64]
-sys.path.append(str(Path(__file__).resolve().parents[3] / "experiments/airfoils"))
+import rewards
+from rewards import Array, shapes, with_log_age
 
 
 class Table:
@@ -47,27 +46,40 @@ class Table:
         return np.asarray(np.where(self.whole, rows.round(), rows).clip(self.low, self.high))
 
 
-def boosted_trees(x: Array, y: Array) -> Any:
+def write_boosted_trees(problem: str, x: Array, y: Array, **more: Any) -> None:
     from sklearn.ensemble import GradientBoostingRegressor
 
-    return GradientBoostingRegressor(n_estimators=300, max_depth=4, random_state=0).fit(x, y)
+    model = GradientBoostingRegressor(n_estimators=300, max_depth=4, random_state=0).fit(x, y)
+    trees = [stage[0].tree_ for stage in model.estimators_]
+    sizes = [tree.node_count for tree in trees]
+    roots = np.cumsum(sizes) - sizes
+
+    def joined(field: str) -> Any:
+        return np.concatenate([getattr(tree, field).ravel() for tree in trees])
+
+    for side in ("left", "right"):
+        child = joined(f"children_{side}")
+        more[side] = np.where(child < 0, np.arange(len(child)), child + roots.repeat(sizes))
+    more.update(feature=joined("feature").clip(0), threshold=joined("threshold"), value=model.learning_rate * joined("value"))
+    np.savez(f"{problem}.npz", roots=roots, depth=model.max_depth, mean=y.mean(), **more)
+    np.testing.assert_allclose(rewards.sum_of_trees(problem, x), model.predict(x), atol=1e-9)
 
 
 # ---- airfoils: lift over drag by two of NeuralFoil's networks
 
 
 def write_airfoils(path: str) -> None:
+    import neuralfoil
+
     importlib.import_module("prepare").main(path)
-
-
-def airfoils(rows: Array) -> Array:
-    return lift_over_drag(rows, "medium")
+    shutil.copyfile(Path(neuralfoil.__file__).parent / "nn_weights_and_biases/nn-medium.npz", "airfoils.npz")
+    rows = pd.read_csv(path).to_numpy()
+    np.testing.assert_allclose(rewards.airfoils(rows), lift_over_drag(rows, "medium"), atol=1e-6)
 
 
 def lift_over_drag(rows: Array, size: str = "xxxlarge") -> Array:
     import neuralfoil
 
-    shapes = importlib.import_module("shapes")
     found = neuralfoil.get_aero_from_kulfan_parameters(shapes.parameters(rows), alpha=shapes.ANGLE, Re=shapes.REYNOLDS, model_size=size)
     return np.where(shapes.is_valid(rows), found["CL"] / found["CD"], np.nan)
 
@@ -86,17 +98,11 @@ def concrete_half(which: int) -> tuple[Array, Array]:
 
 
 def write_concrete(path: str) -> None:
-    pd.DataFrame(concrete_half(0)[0], columns=[*DENSITIES, "age"]).to_csv(path, index=False)
-
-
-def with_log_age(rows: Array) -> Array:
-    return np.column_stack([rows[:, :7], np.log(rows[:, 7])])
-
-
-@cache
-def concrete_trees() -> Any:
     mixes, strength = concrete_half(0)
-    return boosted_trees(with_log_age(mixes), strength)
+    pd.DataFrame(mixes, columns=[*DENSITIES, "age"]).to_csv(path, index=False)
+    totals = np.array([[1, 1 / density] for density in DENSITIES.values()])
+    known = mixes[:, :7] @ totals
+    write_boosted_trees("concrete", with_log_age(mixes), strength, totals=totals, least=known.min(axis=0), most=known.max(axis=0))
 
 
 @cache
@@ -108,14 +114,6 @@ def concrete_process() -> Any:
     mixes, strength = concrete_half(1)
     kernel = kernels.ConstantKernel() * kernels.Matern(np.full(8, 3.0), nu=2.5) + kernels.WhiteKernel(0.1)
     return make_pipeline(StandardScaler(), GaussianProcessRegressor(kernel, normalize_y=True)).fit(with_log_age(mixes), strength)
-
-
-def concrete(rows: Array) -> Array:
-    """Total mass and volume must be within the table's."""
-    totals = np.array([[1, 1 / density] for density in DENSITIES.values()])
-    known, found = concrete_half(0)[0][:, :7] @ totals, rows[:, :7] @ totals
-    valid = ((found >= known.min(axis=0)) & (found <= known.max(axis=0))).all(axis=1)
-    return np.where(valid, concrete_trees().predict(with_log_age(rows)), np.nan)
 
 
 def judge_concrete(rows: Array) -> Array:
@@ -139,6 +137,8 @@ def write_reactions(path: str) -> None:
     for name in CHOICES:
         frame[name] = [f"{name} {'ABCDEF'[int(code)]}" for code in frame[name]]
     frame.to_csv(path, index=False)
+    rows = random_reactions(2000, 2)
+    write_boosted_trees("reactions", rows, true_yield(rows) + np.random.default_rng(3).normal(0, 2, len(rows)))
 
 
 def true_yield(rows: Array) -> Array:
@@ -151,25 +151,15 @@ def true_yield(rows: Array) -> Array:
     return np.asarray(100 * selectivity * (1 - np.exp(-rate * hours)) * np.exp(-loss))
 
 
-@cache
-def reaction_trees() -> Any:
-    rows = random_reactions(2000, 2)
-    return boosted_trees(rows, true_yield(rows) + np.random.default_rng(3).normal(0, 2, len(rows)))
-
-
-def reactions(rows: Array) -> Array:
-    return np.asarray(reaction_trees().predict(rows))
-
-
 @dataclass(frozen=True)
 class Problem:
-    write: Callable[[str], None]
+    write: Callable[[str], None]  # the table to this path, and the reward's model
     reward: Callable[[Array], Array]
     judge: Callable[[Array], Array]
 
 
 PROBLEMS = {
-    "airfoils": Problem(write_airfoils, airfoils, lift_over_drag),
-    "concrete": Problem(write_concrete, concrete, judge_concrete),
-    "reactions": Problem(write_reactions, reactions, true_yield),
+    "airfoils": Problem(write_airfoils, rewards.airfoils, lift_over_drag),
+    "concrete": Problem(write_concrete, rewards.concrete, judge_concrete),
+    "reactions": Problem(write_reactions, rewards.reactions, true_yield),
 }
