@@ -41,6 +41,7 @@ Options
   --set KEY=VALUE    override a configuration key of every experiment; may be repeated
   --run NAME         only this group of runs, or GROUP/NAME
   --control          add each run's control, the same fine-tuning without a reward
+  --extend           continue finished runs that have been given more rounds or calls
   --partition NAME   instead of site.conf's
   --ranks N          ranks of one job instead of site.conf's
   --version          version and commit
@@ -84,7 +85,7 @@ parse_arguments() {
         case $argument in
             --help | -h) usage || exit 2; exit 0 ;;
             --version) print_version "$me" || exit 2; exit 0 ;;
-            --control) options+=(--control); continue ;;
+            --control | --extend) options+=("$argument"); continue ;;
             --dry-run) dry=yes; continue ;;
             --*=*) value=${argument#*=}; argument=${argument%%=*} ;;
             --only | --out | --set | --run | --partition | --ranks)

@@ -79,7 +79,9 @@ static orw_status open_state(fit_state *state, const orw_fit *fit, float *values
     if (status == ORW_OK && fit->start) status = copy_start(fit->start, fit->network, values);
     ORW_CALL(orw_comm_agree(comm, status));
     if (!fit->start) orw_network_initialise(fit->network, orw_section_seed(config, fit->section), values);
-    orw_warn_of_idle_ranks(comm, plan.shards, plan.shards, "pre-training");
+    /* On a budget, the ranks are there for the reward. */
+    if (!orw_config_has(config, "finetune.calls") || strcmp(orw_config_raw(config, "finetune.calls"), "0") == 0)
+        orw_warn_of_idle_ranks(comm, plan.shards, plan.shards, "pre-training");
     snprintf(key, sizeof key, "%s.optimiser", fit->section);
     const bool muon = orw_config_has(config, key) && strcmp(orw_config_text(config, key), "muon") == 0;
     ORW_CALL(orw_trainer_open(comm, &plan, fit->network, values, muon, &state->trainer));

@@ -102,6 +102,10 @@ const orw_option orw_finetune_options[] = {
      "evaluate.every. No design is scored twice, best.csv ranks them, and --extend raises the budget "
      "(docs/designs.md). 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.call_limit", ORW_INT, "calls", "0", 0, 1e9, NULL,
+     "without finetune.calls: end a run before finetune.rounds if another round would score more samples than this, "
+     "counting evaluations and what restarts have repeated. The run then counts as complete. 0: no limit",
+     ORW_INCIDENTAL},
     {"finetune.replay", ORW_INT, "designs", "0", 0, 1e7, NULL,
      "on a budget: updates draw finetune.minibatch designs, any number, from all that were scored, with weights "
      "exp(-rank / replay) in place of the method's. 0: off",

@@ -63,6 +63,21 @@ int orw_archive_scored(const orw_archive *archive) {
     return count;
 }
 
+/* The probability of the streak is by Laplace's rule of succession. */
+int orw_archive_outage(const orw_archive *archive, int i) {
+    enum { SHORTEST = 24, WINDOW = 100 };
+    const double implausible = 1e-5;
+    int first = i, end = i, calls = 0, failures = 0;
+    double probability = 1;
+    while (end < archive->count && isinf(archive->reward[end])) end++;
+    while (end > i && first > archive->given && isinf(archive->reward[first - 1])) first--;
+    if (end - first < SHORTEST) return 0;
+    for (int k = first - 1; k >= archive->given && calls < WINDOW; k--, calls++)
+        failures += !isfinite(archive->reward[k]);
+    for (int k = 0; k < end - first; k++) probability *= (failures + k + 1.0) / (calls + k + 2.0);
+    return probability < implausible ? end - first : 0;
+}
+
 void orw_archive_draw(const orw_archive *archive, double scale, double offset, int count, int *chosen) {
     const int scored = (int)fmax(orw_archive_scored(archive), 1), *order = archive->order;
     int first = 0, end = 0;   /* the ranks of one reward, */

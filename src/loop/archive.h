@@ -8,6 +8,7 @@
 typedef struct orw_archive {
     size_t size, D; /* numbers of a sample, and of its encoding */
     int count, capacity;
+    int given;      /* so many of the first came with the data */
     float *samples; /* [count, size], as they were scored */
     float *x;       /* [count, D] */
     float *reward;  /* [count]; -infinity where the reward failed */
@@ -19,6 +20,8 @@ bool orw_archive_has(const orw_archive *archive, const float *sample);
 orw_status orw_archive_add(orw_archive *archive, const float *sample, const float *x, float reward);
 void orw_archive_sort(orw_archive *archive);
 int orw_archive_scored(const orw_archive *archive); /* how many did not fail */
+/* If sample i is one of more consecutive failures than the calls before them make plausible, their number; else 0. */
+int orw_archive_outage(const orw_archive *archive, int i);
 /* Replay: chosen[count] by systematic sampling with weights exp(-rank / scale). Equal rewards share their weight, and
  * failures have none. The archive is sorted, and `offset` is uniform in (0, 1). */
 void orw_archive_draw(const orw_archive *archive, double scale, double offset, int count, int *chosen);

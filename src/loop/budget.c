@@ -2,6 +2,7 @@
 #include <limits.h>
 #include <math.h>
 
+#include "orw/private/score_cache.h"
 #include "search.h"
 
 enum { FEWEST_TRIED = 2, FEWEST_ROUNDS = 2, MOST_CANDIDATES = 1000000 };
@@ -21,6 +22,23 @@ int orw_planned_rounds(const orw_config *config) {
 
 int orw_evaluation_interval(const orw_config *config) {
     return orw_budget_calls(config) ? INT_MAX : orw_config_int(config, "evaluate.every");
+}
+
+int orw_lost_calls(const orw_finetune_setup *setup) {
+    const orw_score_cache *cache = orw_score_cache_of(setup->place->config);
+    int most = 0;
+    for (int p = 0; cache && p < setup->rewards->count; p++) {
+        const uint64_t key = orw_score_cache_part_key(cache, setup->rewards, p);
+        most = (int)fmax(most, orw_score_cache_lost(cache, key, orw_place_name(setup->place)));
+    }
+    return most;
+}
+
+int orw_evaluation_count(const orw_finetune_setup *setup) {
+    const orw_config *config = setup->place->config;
+    const int count = orw_config_int(config, "evaluate.count"), shards = orw_config_int(config, "parallel.shards");
+    const int wanted = (orw_lost_calls(setup) + shards - 1) / shards, most = count / shards / 2;
+    return count - shards * (wanted < most ? wanted : most);
 }
 
 static orw_status check_size(const orw_config *config, int tried, int *spare) {

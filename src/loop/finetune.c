@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "finetune.h"
+#include "limit.h"
 #include "orw/diffusion.h"
 #include "orw/local.h"
 #include "orw/private/blend.h"
@@ -23,14 +24,20 @@ static orw_status make_updates(orw_finetune_state *state) {
     return ORW_OK;
 }
 
-static orw_status one_round(orw_finetune_state *state) {
-    ORW_CALL(orw_finetune_draw(state));  /* x1 ~ q_old */
+static orw_status score_and_learn(orw_finetune_state *state) {
     ORW_CALL(orw_finetune_score(state)); /* r(x1) */
     ORW_CALL(orw_finetune_weigh(state)); /* w = F(r) over the global batch */
     if (state->round == 0) orw_finetune_warn_of_weights(state);
     ORW_CALL(make_updates(state));
     ORW_CALL(orw_finetune_refresh(state)); /* v_old <- v */
     return orw_finetune_record(state);
+}
+
+static orw_status one_round(orw_finetune_state *state) {
+    ORW_CALL(orw_finetune_draw(state)); /* x1 ~ q_old */
+    ORW_CALL(orw_limit_charge(state, state->batch->plan.batch, score_and_learn));
+    const orw_status status = orw_comm_agree(state->comm, orw_search_check_failures(state));
+    return status == ORW_OK ? orw_limit_plan(state) : orw_finetune_save_on_failure(state, status);
 }
 
 /* A signal is heeded after work, never before, so that each call gets on. */
@@ -45,7 +52,8 @@ static orw_status evaluate_in_turn(orw_finetune_state *state) {
     const int every = orw_evaluation_interval(state->setup->place->config);
     if (state->round % every != 0 && state->round != state->rounds) return ORW_OK;
     if (orw_table_get(state->evaluation, -1, "round") == (double)state->round) return ORW_OK;
-    ORW_CALL(orw_finetune_evaluate(state));
+    const int calls = state->round > 0 ? orw_config_int(state->setup->place->config, "evaluate.count") : 0;
+    ORW_CALL(orw_limit_charge(state, calls, orw_finetune_evaluate));
     return state->round < state->rounds ? stop_if_asked(state) : ORW_OK;
 }
 
@@ -54,6 +62,7 @@ static orw_status loop(orw_finetune_state *state) {
     char note[64], what[256];
     snprintf(what, sizeof what, "%s: round", orw_place_name(state->setup->place));
     if (state->round == 0) orw_finetune_warn_of_settings(state);
+    ORW_CALL(orw_limit_start(state));
     ORW_CALL(evaluate_in_turn(state));
     orw_progress_begin(&progress, what, (int)state->round, state->rounds);
     while (state->round < state->rounds) {

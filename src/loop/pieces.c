@@ -88,7 +88,7 @@ static orw_status is_check_due(const orw_sample_set *set, bool *due) {
 static int pieces_to_check(const scoring *self) {
     const orw_place *place = self->set->setup->place;
     const double all = orw_number_of(place->config, "finetune.rounds") * orw_number_of(place->config, "finetune.batch");
-    const double samples = fmin(fmax(0.02 * all / orw_comm_size(place->comm), 4), 32);
+    const double samples = fmin(fmax(0.02 * all / orw_comm_size(place->comm), 4), ORW_MOST_RECHECKED);
     return (int)fmax(ceil(samples / self->piece), 2);
 }
 

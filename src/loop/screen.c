@@ -38,6 +38,7 @@ static void take_samples(process *self, const orw_archive *archive) {
     for (int rank = 0; rank < archive->count; rank++) {
         const int i = archive->order[rank];
         if (rank >= BEST && i < archive->count - LATEST) continue;
+        if (orw_archive_outage(archive, i)) continue; /* its failure says nothing about the sample */
         reward[self->count] = archive->reward[i];
         self->x[self->count++] = archive->x + (size_t)i * archive->D;
     }

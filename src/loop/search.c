@@ -1,7 +1,7 @@
 /* search.c - a run's archive: what enters it, how many rounds its budget leaves, and best.csv.
  *
  * A call is counted when its sample enters the archive, even if the score came from the cache. So a run does not depend
- * on what other runs, or itself before a kill, have scored. */
+ * on what other runs, or itself before a kill, have scored. Only calls that were interrupted count besides. */
 #include "search.h"
 
 #include <math.h>
@@ -92,7 +92,7 @@ orw_status orw_search_restore(orw_finetune_state *state) {
     if (!self) return ORW_OK;
     const orw_context *context = orw_context_of(state->setup->place->config);
     const size_t size = self->archive.size;
-    self->given = context->given.count;
+    self->given = self->archive.given = context->given.count;
     for (int i = 0; i < context->given.count; i++)
         ORW_CALL(add(self, context->given.samples + (size_t)i * size, context->given.scores[i]));
     for (int i = 0; i < context->tried.count; i++) {
@@ -105,6 +105,7 @@ orw_status orw_search_restore(orw_finetune_state *state) {
     ORW_CALL(restore_history(self, state->round));
     orw_archive_sort(&self->archive);
     orw_search_plan(state);
+    if (state->sums.updates > 0 && state->rounds == state->round) state->rounds++; /* its calls are made already */
     return ORW_OK;
 }
 
@@ -133,7 +134,9 @@ static int calls_made(const orw_search *self) {
 
 int orw_search_calls_left(const orw_finetune_state *state) {
     const orw_config *config = state->setup->place->config;
-    const int left = orw_budget_calls(config) - calls_made(state->search) - orw_config_int(config, "evaluate.count");
+    const int reserved = (int)fmax(orw_config_int(config, "evaluate.count"),
+                                   orw_evaluation_count(state->setup) + orw_lost_calls(state->setup));
+    const int left = orw_budget_calls(config) - calls_made(state->search) - reserved;
     return left > 0 ? left : 0;
 }
 
@@ -161,17 +164,31 @@ orw_status orw_search_write(orw_finetune_state *state, bool always) {
     if (!self || orw_comm_rank(state->comm) != 0 || (!always && began < self->write_after)) return ORW_OK;
     const orw_archive *archive = &self->archive;
     const size_t count = (size_t)orw_archive_scored(archive), size = archive->size;
-    ORW_LOCAL(orw_free) float *samples = calloc(count * (size + 1) + 1, sizeof *samples);
+    ORW_LOCAL(orw_free) float *samples = calloc(count * (size + 2) + 1, sizeof *samples);
     if (!samples) return orw_error(ORW_ERR_SYSTEM, "no memory to write %zu samples", count);
-    float *rewards = samples + count * size;
+    float *rewards = samples + count * size, *given = rewards + count;
     for (size_t rank = 0; rank < count; rank++) {
         memcpy(samples + rank * size, archive->samples + (size_t)archive->order[rank] * size, size * sizeof *samples);
         rewards[rank] = shown_reward(state, rank);
+        given[rank] = archive->order[rank] < archive->given;
     }
     ORW_CALL(orw_place_path(state->setup->place, "best.csv", path, sizeof path));
-    ORW_CALL(self->space.kind->write_scored(&self->space, path, (int)count, samples, rewards));
+    ORW_CALL(self->space.kind->write_scored(&self->space, path, (int)count, samples, rewards,
+                                            archive->given ? given : NULL));
     self->write_after = began + (orw_seconds() - began) / share;
     return ORW_OK;
+}
+
+orw_status orw_search_check_failures(orw_finetune_state *state) {
+    const orw_archive *archive = state->search ? &state->search->archive : NULL;
+    if (!archive || state->search->last_new != state->round) return ORW_OK;
+    const int failures = orw_archive_outage(archive, archive->count - 1);
+    if (failures == 0) return ORW_OK;
+    ORW_CALL(orw_search_write(state, true));
+    return orw_error(ORW_ERR_INPUT,
+                     "the reward has failed %d times in a row, expected some scores; the same command continues with "
+                     "the remaining calls, and %s/best.csv has the results so far",
+                     failures, state->setup->place->directory);
 }
 
 orw_status orw_search_finish(orw_finetune_state *state) {
@@ -182,8 +199,15 @@ orw_status orw_search_finish(orw_finetune_state *state) {
     if (orw_search_calls_left(state) > 0)
         orw_warn("%s: ends within its budget, because %d rounds drew no new %s", directory, PATIENCE,
                  self->space.kind->noun);
-    orw_log("%s: %d reward calls, %d failed; the best reward is %g (best.csv)", directory, calls_made(self),
+    const int calls = calls_made(self) + orw_lost_calls(state->setup);
+    if (self->archive.given) {
+        size_t rank = 0;
+        while (self->archive.order[rank] >= self->archive.given) rank++;
+        ORW_CALL(
+            orw_dictionary_set(state->work.about, "best_reward_in_table", "%.9g", (double)shown_reward(state, rank)));
+    }
+    orw_log("%s: %d reward calls, %d failed; the best reward is %g (best.csv)", directory, calls,
             self->archive.count - orw_archive_scored(&self->archive), (double)shown_reward(state, 0));
-    ORW_CALL(orw_dictionary_set(state->work.about, "reward_calls", "%d", calls_made(self)));
+    ORW_CALL(orw_dictionary_set(state->work.about, "reward_calls", "%d", calls));
     return orw_dictionary_set(state->work.about, "best_reward", "%.9g", (double)shown_reward(state, 0));
 }

@@ -26,6 +26,9 @@ orw_status orw_budget_check(const orw_config *config, const orw_method *method);
 /* finetune.rounds and evaluate.every, or what a budget puts in their place. Its rounds are an estimate. */
 int orw_planned_rounds(const orw_config *config);
 int orw_evaluation_interval(const orw_config *config);
+int orw_lost_calls(const orw_finetune_setup *setup); /* that were interrupted; 0 without a budget */
+/* Of the policy. Up to half of evaluate.count pays for lost calls, so that a few of them do not change the rounds. */
+int orw_evaluation_count(const orw_finetune_setup *setup);
 
 /* ---- search.c */
 
@@ -39,6 +42,8 @@ void orw_search_plan(orw_finetune_state *state);                     /* sets sta
 orw_status orw_search_write(orw_finetune_state *state, bool always); /* best.csv; if not always, then when it is due */
 orw_status orw_search_finish(orw_finetune_state *state);             /* best.csv, provenance and a line of the log */
 int orw_search_calls_left(const orw_finetune_state *state);          /* for rounds */
+/* After a round: an error if the reward seems to have stopped working. */
+orw_status orw_search_check_failures(orw_finetune_state *state);
 
 /* ---- candidates.c */
 

@@ -68,6 +68,7 @@ static void forget_end(orw_finetune_state *state) {
 
 static void tell_of_rate(const orw_finetune_state *state) {
     const orw_place *place = state->setup->place;
+    if (orw_asks_for(place->config, "finetune.call_limit")) return; /* its length is not fixed anyway */
     if (place->extend && *orw_checkpoint_changes(state->work.checkpoint) && state->optimiser->decay)
         orw_warn(
             "%s: its learning rate had fallen by round %lld and rises again (finetune.final_share): this is not the "

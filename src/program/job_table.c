@@ -1,5 +1,5 @@
 /* job_table.c - the table of jobs in memory and as text. */
-#include "job_table.h"
+#include "orw/private/job_table.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -8,7 +8,8 @@
 
 #define COLUMNS                                                                                                        \
     "experiment\tstage\tjob\tstate\tafter\tranks\tshards\tdownloads\tmissing\treference\tsettings\toptions\tdriver"
-enum { EXPERIMENT = 0, JOB = 2, STATE = 3, RANKS = 5, OPTIONS = 11, COLUMNS_READ };
+enum { EXPERIMENT = 0, JOB = 2, STATE = 3, RANKS = 5, OPTIONS = 11, FIRST_COST = 13, MOST_COLUMNS = 22 };
+enum { DIVIDED = FIRST_COST, REPEATED, UNCOUNTED = FIRST_COST + 5 };
 #define COST_COLUMNS                                                                                                   \
     "core_seconds\tseconds_on_each_rank\tlongest_piece\tlongest_update\tMiB_per_rank\tscores_not_counted\t"            \
     "MiB_per_node"
@@ -45,7 +46,7 @@ static const char *cell(const char *text) {
 }
 
 void orw_job_table_print(const orw_job_table *table, bool with_cost) {
-    printf("# " COLUMNS "%s\n", with_cost ? "\t" COST_COLUMNS "\tgradient_seconds" : "");
+    printf("# " COLUMNS "%s\tfolder\n", with_cost ? "\t" COST_COLUMNS "\tgradient_seconds" : "");
     for (int i = 0; i < table->count; i++) {
         const orw_job *job = &table->jobs[i];
         printf("%s\t%s\t%s\t%s\t%s\t%d\t%d\t%s\t%s\t%s\t%016llx\t%s\t%s", table->experiment, i ? "finetune" : job->name,
@@ -58,7 +59,7 @@ void orw_job_table_print(const orw_job_table *table, bool with_cost) {
         } else if (with_cost) {
             printf("\t-\t-\t-\t-\t-\t-\t-\t-");
         }
-        putchar('\n');
+        printf("\t%s\n", cell(job->folder));
     }
 }
 
@@ -94,9 +95,9 @@ void orw_job_table_print_list(const orw_job_table *table) {
 }
 
 static orw_status read_row(char *line, orw_job_table *table) {
-    const char *cells[COLUMNS_READ];
+    const char *cells[MOST_COLUMNS];
     orw_job *job = NULL;
-    for (int c = 0; c < COLUMNS_READ; c++) cells[c] = strsep(&line, "\t\n");
+    for (int c = 0; c < MOST_COLUMNS; c++) cells[c] = strsep(&line, "\t\n");
     if (!cells[OPTIONS] || atoi(cells[RANKS]) < 1)
         return orw_error(ORW_ERR_INPUT, "--plan: found the line '%.60s', expected a job", cells[0]);
     ORW_CALL(orw_job_table_add(table, &job));
@@ -104,6 +105,13 @@ static orw_status read_row(char *line, orw_job_table *table) {
     snprintf(job->name, sizeof job->name, "%s", cells[JOB]);
     snprintf(job->options, sizeof job->options, "%s", strcmp(cells[OPTIONS], "-") == 0 ? "" : cells[OPTIONS]);
     job->ranks = atoi(cells[RANKS]);
+    const bool with_cost = cells[MOST_COLUMNS - 1] != NULL;
+    const char *folder = cells[with_cost ? MOST_COLUMNS - 1 : FIRST_COST];
+    if (folder && strcmp(folder, "-") != 0) snprintf(job->folder, sizeof job->folder, "%s", folder);
+    job->estimated = with_cost && strcmp(cells[DIVIDED], "-") != 0;
+    if (job->estimated)
+        job->cost = (orw_cost){
+            .divided = atof(cells[DIVIDED]), .repeated = atof(cells[REPEATED]), .uncounted = atof(cells[UNCOUNTED])};
     for (orw_job_state state = ORW_JOB_MISSING; state <= ORW_JOB_COMPLETE; state++)
         if (strcmp(cells[STATE], states[state]) == 0) job->state = state;
     return ORW_OK;

@@ -4,8 +4,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "job_table.h"
 #include "orw/private/driver.h"
+#include "orw/private/job_table.h"
 #include "supervisor.h"
 
 typedef struct scheduler {
@@ -129,7 +129,8 @@ static orw_status schedule(scheduler *self) {
     }
     if (self->most > ranks) ranks = self->most;
     if (self->pending && ranks < cores)
-        orw_log("%s: a run can use %d of the %d cores; a smaller parallel.piece lets it use more",
+        orw_log("%s: a run can use %d of the %d cores; a larger finetune.batch or a smaller parallel.piece lets it use "
+                "more",
                 self->table.experiment, ranks, cores);
     run_alone(self, self->table.experiment, "", available_ranks(self, ranks), STDOUT_FILENO);
     return ORW_OK;

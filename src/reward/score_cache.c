@@ -1,5 +1,6 @@
 /* score_cache.c - scores in a search tree, and in text files. A line has a checksum of its rest, a digest of reward and
- * sample, the score, and the sample's numbers, which are there for people. */
+ * sample, the score, and the sample's numbers, which are there for people. Before each call comes a line with a
+ * digest of reward and run, and the word "call". */
 #include "orw/private/score_cache.h"
 
 #include <dirent.h>
@@ -26,7 +27,11 @@ struct orw_score_cache {
     uint64_t seed; /* of digests: what all rewards depend on */
     char arguments[ORW_MOST_REWARDS][ORW_REWARD_ARGUMENT];
     void *tree;
+    void *lost;            /* a tree whose entries have counts in place of scores */
+    uint64_t run, account; /* digests: of the run that is charged, or 0; of it and the reward that is being called */
 };
+
+static const char call_mark[] = "\tcall\n";
 
 static uint64_t add_text(uint64_t digest, const char *text) {
     return text ? orw_digest(text, strlen(text), digest) : digest;
@@ -53,6 +58,7 @@ orw_status orw_score_cache_create(const char *folder, const orw_config *config, 
 void orw_score_cache_destroy(orw_score_cache **cache) {
     if (!*cache) return;
     tdestroy((*cache)->tree, free);
+    tdestroy((*cache)->lost, free);
     free(*cache);
     *cache = NULL;
 }
@@ -77,10 +83,10 @@ static int compare_entries(const void *a, const void *b) {
     return (one->digest > other->digest) - (one->digest < other->digest);
 }
 
-static orw_status insert(orw_score_cache *self, entry added) {
+static orw_status insert(void **tree, entry added) {
     entry *copy = malloc(sizeof *copy);
     if (copy) *copy = added;
-    entry **node = copy ? tsearch(copy, &self->tree, compare_entries) : NULL;
+    entry **node = copy ? tsearch(copy, tree, compare_entries) : NULL;
     if (node) **node = added;
     if (!node || *node != copy) free(copy);
     return node ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a score");
@@ -91,7 +97,24 @@ static entry entry_of(const orw_score_cache *self, uint64_t key, const float *sa
 }
 
 orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, float score) {
-    return insert(cache, entry_of(cache, key, sample, score));
+    return insert(&cache->tree, entry_of(cache, key, sample, score));
+}
+
+static float lost_by(const orw_score_cache *self, uint64_t account) {
+    entry *const *found = tfind(&(entry){.digest = account}, &self->lost, compare_entries);
+    return found ? (*found)->score : 0;
+}
+
+static orw_status add_lost(orw_score_cache *self, uint64_t account) {
+    return account ? insert(&self->lost, (entry){account, lost_by(self, account) + 1}) : ORW_OK;
+}
+
+void orw_score_cache_charge_to(orw_score_cache *cache, const char *run) {
+    cache->run = add_text(0, run);
+}
+
+int orw_score_cache_lost(const orw_score_cache *cache, uint64_t key, const char *run) {
+    return (int)(lost_by(cache, key) + lost_by(cache, key ^ add_text(0, run)));
 }
 
 /* ---------------------------------------------------------------- files ----------------------------------------- */
@@ -99,6 +122,7 @@ orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float
 static orw_status load_file(orw_score_cache *self, const char *path) {
     ORW_LOCAL(orw_free) char *line = NULL;
     size_t capacity = 0;
+    uint64_t pending = 0; /* the account of a call that has no score yet */
     orw_status status = ORW_OK;
     FILE *file = orw_open_plain(path);
     if (!file) return ORW_ERR_INPUT;
@@ -107,8 +131,11 @@ static orw_status load_file(orw_score_cache *self, const char *path) {
         const uint64_t checksum = strtoull(line, &rest, 16);
         if (checksum != add_text(0, rest)) continue;
         const uint64_t digest = strtoull(rest, &rest, 16);
-        status = insert(self, (entry){digest, strtof(rest, NULL)});
+        const bool begins = strcmp(rest, call_mark) == 0;
+        status = begins ? add_lost(self, pending) : insert(&self->tree, (entry){digest, strtof(rest, NULL)});
+        pending = begins ? digest : 0;
     }
+    if (status == ORW_OK) status = add_lost(self, pending);
     if (ferror(file)) status = orw_error(ORW_ERR_SYSTEM, "%s: cannot be read: %s", path, strerror(errno));
     fclose(file);
     return status;
@@ -130,6 +157,19 @@ void orw_score_cache_discard(orw_score_cache *cache) {
     rmdir(cache->folder);
 }
 
+static orw_status append_line(const orw_score_cache *self, const char *text, bool durable) {
+    ORW_CALL(orw_make_directories(self->folder));
+    FILE *file = fopen(self->file, "ae");
+    const bool written = file && fprintf(file, "%016" PRIx64 "%s", add_text(0, text), text) > 0 && fflush(file) == 0 &&
+                         (!durable || fsync(fileno(file)) == 0);
+    if (file && fclose(file) == 0 && written) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "%s: cannot be written: %s", self->file, strerror(errno));
+}
+
+orw_status orw_score_cache_record_call(const orw_score_cache *cache) {
+    return append_line(cache, ORW_FORMAT("\t%016" PRIx64 "%s", cache->account, call_mark), false);
+}
+
 static orw_status append(const orw_score_cache *self, entry added, const float *sample, bool durable) {
     enum { FIELD = 24 }; /* characters */
     ORW_LOCAL(orw_free) char *text = malloc((self->size + 3) * FIELD);
@@ -138,12 +178,7 @@ static orw_status append(const orw_score_cache *self, entry added, const float *
     end += snprintf(end, FIELD, "\t%.9g", (double)added.score);
     for (size_t k = 0; k < self->size; k++) end += snprintf(end, FIELD, "\t%.9g", (double)sample[k]);
     snprintf(end, FIELD, "\n");
-    ORW_CALL(orw_make_directories(self->folder));
-    FILE *file = fopen(self->file, "ae");
-    const bool written = file && fprintf(file, "%016" PRIx64 "%s", add_text(0, text), text) > 0 && fflush(file) == 0 &&
-                         (!durable || fsync(fileno(file)) == 0);
-    if (file && fclose(file) == 0 && written) return ORW_OK;
-    return orw_error(ORW_ERR_SYSTEM, "%s: cannot be written: %s", self->file, strerror(errno));
+    return append_line(self, text, durable);
 }
 
 orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw_reward *reward, orw_tape *tape,
@@ -154,10 +189,12 @@ orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw
         entry wanted = entry_of(cache, key, one.x, NAN);
         entry *const *known = tfind(&wanted, &cache->tree, compare_entries);
         if (!known) {
+            cache->account = key ^ cache->run;
+            ORW_CALL(orw_score_cache_record_call(cache));
             const double began = orw_seconds();
             ORW_CALL(reward->score(reward, tape, &one, &wanted.score));
             ORW_CALL(append(cache, wanted, one.x, orw_seconds() - began > slow));
-            ORW_CALL(insert(cache, wanted));
+            ORW_CALL(insert(&cache->tree, wanted));
         }
         scores[i] = known ? (*known)->score : wanted.score;
     }

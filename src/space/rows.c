@@ -132,14 +132,15 @@ static orw_status show(const orw_space *space, const orw_space_output *output) {
 }
 
 static orw_status write_scored(const orw_space *space, const char *path, int count, const float *samples,
-                               const float *rewards) {
-    const char *const name = "reward";
+                               const float *rewards, const float *given) {
+    const char *const names[] = {"reward", "from_table"};
+    const float *extra[] = {rewards, given};
     const orw_sheet sheet = {.columns = columns_of(space),
                              .count = count,
                              .rows = samples,
-                             .extras = 1,
-                             .extra_names = &name,
-                             .extra = &rewards};
+                             .extras = given ? 2 : 1,
+                             .extra_names = names,
+                             .extra = extra};
     return orw_sheet_write(&sheet, path, false);
 }
 

@@ -235,6 +235,8 @@ static orw_status bring_state(const orw_place *place, int number) {
         (share_rounds(aside, place, "samples") != ORW_OK || share_rounds(aside, place, "policies") != ORW_OK))
         orw_warn("%s: samples and policies of its first rounds stay in %s: %s", place->directory, aside,
                  orw_error_text());
+    const char *calls = ORW_FORMAT("%s/calls.txt", aside); /* loop/limit.c */
+    if (status == ORW_OK && orw_file_exists(calls)) return share_file(calls, IN(place, "calls.txt"));
     return status;
 }
 
@@ -300,8 +302,11 @@ static orw_status move_aside(const orw_place *place, const char *final, int numb
     ORW_CALL(stem_of(place, stem)); /* a link's name with a slash is that of the folder behind it */
     ORW_CALL(path_aside(place, number, aside));
     if (rename(stem, aside) == 0) {
-        orw_warn("%s was made with other settings: it is now %s%s%s", place->directory, aside, why ? "; it had " : "",
-                 why ? why : "");
+        if (place->extend)
+            orw_log("%s: the earlier result is kept as %s", place->directory, aside);
+        else
+            orw_warn("%s was made with other settings: it is now %s%s%s", place->directory, aside,
+                     why ? "; it had " : "", why ? why : "");
         return ORW_OK;
     }
     return orw_error(ORW_ERR_INPUT, "%s was made with other settings and cannot be moved aside: %s", place->directory,

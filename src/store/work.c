@@ -88,7 +88,8 @@ static orw_status note_changes(orw_work *work) {
     const char *now = orw_checkpoint_changes(work->checkpoint);
     char *maker = NULL;
     if (*now) {
-        orw_warn("%s: goes on with other settings: %s", work->place->directory, now);
+        (work->place->allow_change ? orw_warn : orw_log)("%s: goes on with other settings: %s", work->place->directory,
+                                                         now);
         ORW_CALL(add_changes(work, now));
     }
     ORW_CALL(tell_maker(work->place->about, &maker));

@@ -10,10 +10,14 @@ readme() { sh -c "$(grep "^build/bin/orw tune $1" "$ORW_ROOT/README.md") $2"; }
 policy() { "$orw" info "$1" | grep 'parameters@xxh64' || echo "none in $1"; }
 summary() { sed -n "s/^$1  *//p" tap.out; }
 cat > mine.py << 'END'
+import os
 def reward(images):
     ink = (images > 0).sum(axis=(1, 2, 3))
     with open("calls", "a") as log:
         log.write("".join(f"{value}\n" for value in ink))
+    if os.path.exists("kill") and len(open("calls").readlines()) > 600:
+        os.remove("kill")
+        os.kill(os.getppid(), 9)
     return ink
 END
 
@@ -21,7 +25,7 @@ run readme digits-latent "$small --minimise --calls 530 --jobs 2"
 is "$status" 0 "a model and a Python file" || tap_show stderr "$err"
 for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/mine/$file" "$file is at the top"; done
 if command -v gnuplot > /dev/null; then exists results/mine/report.html "and the report"; fi
-is "$(summary 'reward calls') $(wc -l < calls)" "at most 514 514" "every call is counted, and another round would exceed the budget"
+is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 514" "every call is counted, and another round would exceed the budget"
 sed -n 3,34p calls > before
 tail -n 32 calls > after
 mean() { awk '{ sum += $1 } END { printf "%.4g", sum / NR }' "$1"; }
@@ -35,18 +39,25 @@ is "$status" 0 "and --minimise has lowered the reward"
 mkdir broken
 ln -s /bin/false broken/bash
 PATH=$PWD/broken:$PATH
-run readme digits-latent "$small --minimise --calls 600 --jobs 1"
-like "$status $err" 'at round 12' "a larger budget continues the run"
-is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
+mv calls first.calls
 run "$orw" run results/mine/tune.conf --out again
 is "$(policy again/tune/runs/orw-alpha0.1-seed1/policy.h5)" "$(policy results/mine/policy.h5)" "orw run on one rank makes the same model of tune.conf"
+mv first.calls calls
+fails 'calls.*at least 588' "too few calls to continue" readme digits-latent "$small --minimise --calls 560"
+touch kill
+run readme digits-latent "$small --minimise --calls 700 --jobs 1"
+like "$err" 'at round 12' "a larger budget continues the run"
+run readme digits-latent "$small --minimise --calls 700 --jobs 1"
+is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 678" "the budget covers the earlier evaluation and a round that a kill has wasted"
+is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
 
 cp results/mine/tune.conf kept.conf
 run readme digits-latent "$small --minimise --calls 300"
 is "$status $(cmp kept.conf results/mine/tune.conf)" "2 " "a smaller budget is refused, and tune.conf stays"
-fails 'prepare.*continue' "a longer run is not submitted from its start" readme digits-latent "$small --minimise --calls 700 --prepare"
+run readme digits-latent "$small --minimise --calls 900 --prepare"
+like "$out" '^orw submit .* --extend' "a longer run is submitted from its end"
 echo 'def reward(images): return 0 * images.sum(axis=(1, 2, 3))' > mine.py
-run readme digits-latent "$small --minimise --calls 700 --jobs 1"
+run readme digits-latent "$small --minimise --calls 300 --jobs 1"
 like "$out" 'learnt nothing' "an edited reward starts again, and a constant one teaches nothing"
 
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1"

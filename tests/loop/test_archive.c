@@ -43,9 +43,19 @@ static void test_choice(void) {
     ok(found == 4 && chosen[2] == 4 && chosen[3] == 1, "then nearer ones, but no copies");
 }
 
+/* The last 30 of 130 calls fail, and before them all but each `every`th. */
+static int outage_after(int every) {
+    float reward[130];
+    for (int i = 0; i < 130; i++) reward[i] = i < 100 && (i + 1) % every == 0 ? 1 : NAN;
+    ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(130, reward);
+    return orw_archive_outage(&archive, 110);
+}
+
 int main(void) {
     test_replay();
     test_prediction();
     test_choice();
+    ok(outage_after(2) == 30, "a long streak of failures is an outage");
+    ok(outage_after(10) == 0, "unless most calls fail anyway");
     return done_testing();
 }

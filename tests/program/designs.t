@@ -13,11 +13,12 @@ import os
 def reward(x):
     with open(os.environ["CALLS"], "a+") as log:
         log.seek(0)
-        if len(log.readlines()) == int(os.environ.get("KILL_AFTER", -1)):
+        made = len(log.readlines())
+        if made == int(os.environ.get("KILL_AFTER", -1)):
             os.kill(os.getppid(), 9)
             os._exit(0)
         log.write("".join(f"{row.tolist()}\n" for row in x))
-    if os.path.exists("broken") or x[0, 0] < -0.7:
+    if os.path.exists("broken") or made >= int(os.environ.get("BREAK_AFTER", 1000)) or x[0, 0] < -0.7:
         raise ValueError
     return float(x[0, 0])
 END
@@ -61,11 +62,22 @@ run designs killed --set checkpoint.seconds=0
 launcher="$ORW_MPIRUN -n 2"
 run designs killed
 launcher=
-is "$status $(calls killed)" "0 61 61" "it continues on two ranks, past a torn line, and repeats no call"
-is "$(best killed)" "$(best one)" "with the same result"
+is "$status $(calls killed)" "0 59 59" "it continues on two ranks, past a torn line, and the two interrupted calls count"
+like "$err" ' 61 reward calls' "as the log says"
+policy() { "$BUILD/bin/orw" info "$1"/designs/runs/orw-*-seed1/policy.h5 | grep 'parameters@xxh64' || echo "none in $1"; }
+is "$(policy killed)" "$(policy one)" "the last evaluation pays for them, so the model is the same"
+
+launcher='env BREAK_AFTER=25'
+run designs outage --set finetune.calls=90
+launcher=
+like "$status $(grep error: tap.err)" '^2 .*failed.*in a row' "a reward that stops working ends the run"
+is "$(($(wc -l < outage.calls) < 60))" 1 "before the budget is spent"
+run designs outage --set finetune.calls=90
+is "$status $(calls outage)" "0 90 90" "and the same command spends the rest"
 
 run designs one --extend --set finetune.calls=90
 is "$status $(calls one)" "0 90 90" "a larger budget continues a finished run"
+unlike "$err" warning "without a warning"
 best one > longer
 is "$(best killed | grep -cvxFf longer)" 0 "and keeps its designs"
 
@@ -74,6 +86,7 @@ is "$status $(calls given)" "0 61 61" "the table's scores cost no call"
 like "$err" 'warning: data.scores.*sign' "a warning says that they have another scale than the reward"
 is "$(best given | tail -n 11 | awk -F, '$4 > 1 { printf "%s ", $4 }')" "101 106 112 118 124 130 136 142 148 154 " \
     "equal rows have their mean, changed rows no score, and a minimised reward its own sign"
+is "$(best given | awk -F, '$5 != ($4 > 1)')" a,b,metal,reward,from_table "a column marks the table's own rows"
 
 run designs one --control --run no-reward
 before=$(calls one)
@@ -86,6 +99,11 @@ is "$status $(tr -d '[]' < grid.calls | awk -F, '($1 + 7 * $2) % 4' | wc -l)" "0
 
 run designs few --set 'data.fix=a=0|1, b=1'
 is "$status $(calls few)" "0 4 4" "a run ends when there is no new design"
+
+sed '2s/zinc/Zinc/; 3s/iron/irno/; 4s/zinc/lead/' parts.csv > stray.csv
+run "$BUILD/bin/orw" export --rows - table:stray.csv --set data.drop=result --set 'data.fix=a=0..50, b=0..inf'
+is "$(grep -o "'[a-zA-Z]*' beside" tap.err | xargs)" "Zinc beside irno beside" "stray spellings get a warning, and a rare category none"
+is "$(grep -o "^warning: data.fix: column '.'" tap.err)" "warning: data.fix: column 'a'" "so does a finite bound far beyond the table"
 
 fails 'finetune.calls.*at least 30' "a budget that is too small" designs bad --quiet --set finetune.calls=29
 fails 'finetune.replay.*finetune.calls' "replay without a budget" designs bad --quiet --set finetune.calls=0

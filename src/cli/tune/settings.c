@@ -2,14 +2,12 @@
 #include <ctype.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/param.h>
 
 #include "../table.h"
 #include "orw/diffusion.h"
 #include "orw/latent.h"
 #include "orw/named.h"
 #include "orw/pipeline.h"
-#include "orw/private/driver.h"
 #include "orw/store.h"
 #include "tune.h"
 
@@ -92,18 +90,6 @@ static orw_status set_reward(const tune_request *request, orw_dictionary *keys) 
     return orw_dictionary_set(keys, "reward", "%s%s", sign, reward);
 }
 
-/* `reproduce.sh setup` and Debian's package give NumPy to the system's Python, which another one on PATH may hide. */
-static orw_status set_interpreter(orw_dictionary *keys) {
-    static const char script[] = "t='import importlib.util as u, sys; sys.exit(not u.find_spec(\"numpy\"))'; "
-                                 "{ ! python3 -c \"$t\" && \"$0\" -c \"$t\"; } 2> /dev/null";
-    const char *const key = "python.interpreter", *const fallback = "/usr/bin/python3";
-    if (orw_dictionary_get(keys, key) || !strstr(orw_dictionary_get(keys, "reward"), "python:")) return ORW_OK;
-    const int status = orw_jobs_capture((const char *const[]){"sh", "-c", script, fallback, NULL}, NULL);
-    if (status != 0) return status == ORW_EXIT_STOPPED ? ORW_STOPPED : ORW_OK;
-    orw_log("python3 has no NumPy, so %s runs the reward", fallback);
-    return orw_dictionary_set(keys, key, "%s", fallback);
-}
-
 /* ---------------------------------------------------------------- options --------------------------------------- */
 
 static orw_status set_list(orw_dictionary *keys, const char *key, const orw_cli_texts *items) {
@@ -150,19 +136,6 @@ static orw_status set_table_budget(int asked, tune_settings *settings) {
     return ORW_OK;
 }
 
-typedef struct schedule {
-    int batch, evaluate_count, evaluate_every, piece;
-} schedule;
-
-/* An upper bound on any number of ranks. A reward is tried on two images. The base model is evaluated, and the run in
- * intervals and at its end. On several ranks, both score a few pieces twice (loop/pieces.c). */
-static long calls_in(const schedule *s, long rounds) {
-    const long evaluations = 1 + (rounds + s->evaluate_every - 1) / s->evaluate_every;
-    const long repeated = MAX(2L * s->piece, 32L + s->piece);
-    return 2 + rounds * s->batch + evaluations * s->evaluate_count + MIN(repeated, s->evaluate_count) +
-           MIN(repeated, s->batch);
-}
-
 static orw_status read_positive(const orw_dictionary *keys, const char *key, int *value) {
     ORW_CALL(orw_dictionary_int(keys, key, 0, value));
     return *value > 0 ? ORW_OK : orw_error(ORW_ERR_INPUT, "%s: found %d, expected 1 or more", key, *value);
@@ -170,7 +143,7 @@ static orw_status read_positive(const orw_dictionary *keys, const char *key, int
 
 static orw_status set_image_budget(int asked, tune_settings *settings) {
     enum { FEWEST_ROUNDS = 2 };
-    schedule s = {0};
+    orw_call_schedule s = {0};
     int rounds = 0;
     settings->length_key = "finetune.rounds";
     ORW_CALL(read_positive(settings->keys, "finetune.batch", &s.batch));
@@ -178,14 +151,18 @@ static orw_status set_image_budget(int asked, tune_settings *settings) {
     ORW_CALL(read_positive(settings->keys, "evaluate.every", &s.evaluate_every));
     ORW_CALL(read_positive(settings->keys, "reward.piece", &s.piece));
     ORW_CALL(read_positive(settings->keys, settings->length_key, &rounds));
-    if (asked && asked < calls_in(&s, FEWEST_ROUNDS))
+    if (asked && asked < orw_calls_planned(&s, FEWEST_ROUNDS))
         return orw_error(ORW_ERR_INPUT,
                          "--calls: found %d, expected at least %ld for two rounds and the evaluations (finetune.batch "
                          "= %d, evaluate.count = %d)",
-                         asked, calls_in(&s, FEWEST_ROUNDS), s.batch, s.evaluate_count);
+                         asked, orw_calls_planned(&s, FEWEST_ROUNDS), s.batch, s.evaluate_count);
     if (asked) rounds = asked / s.batch;
-    while (asked && calls_in(&s, rounds) > asked) rounds--;
-    settings->calls = calls_in(&s, rounds);
+    while (asked && orw_calls_planned(&s, rounds) > asked) rounds--;
+    settings->calls = orw_calls_planned(&s, rounds);
+    settings->schedule = s;
+    if (asked) ORW_CALL(orw_dictionary_set(settings->keys, "finetune.call_limit", "%d", asked));
+    if (asked && !orw_dictionary_get(settings->keys, "checkpoint.rounds")) /* so that a kill wastes few calls */
+        ORW_CALL(orw_dictionary_set(settings->keys, "checkpoint.rounds", "1"));
     return orw_dictionary_set(settings->keys, settings->length_key, "%d", rounds);
 }
 
@@ -195,6 +172,5 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
     ORW_CALL(orw_tune_assign_keys(&request->set, settings->keys));
-    ORW_CALL((settings->table ? set_table_budget : set_image_budget)(request->calls, settings));
-    return set_interpreter(settings->keys);
+    return (settings->table ? set_table_budget : set_image_budget)(request->calls, settings);
 }

@@ -89,11 +89,18 @@ static orw_status print_calls(const tune_settings *settings, const tune_run *run
     ORW_CALL(orw_dictionary_create(&about));
     if (settings->table) ORW_CALL(orw_cli_provenance(ORW_FORMAT("%s/policy.h5", run->folder), about));
     const char *best = orw_dictionary_get(about, "best_reward"), *calls = orw_dictionary_get(about, "reward_calls");
-    if (best) printf("%-15s%s\n", "best design", best);
-    printf("%-15s%s\n", "reward calls",
-           calls
-               ? calls
-               : ORW_FORMAT("at most %ld%s", settings->calls, run->resumed ? ", and some again for each restart" : ""));
+    const char *in_table = orw_dictionary_get(about, "best_reward_in_table");
+    const long counted = orw_calls_counted(run->folder);
+    if (best)
+        printf("%-15s%.7g%s\n", "best design", atof(best),
+               in_table ? ORW_FORMAT("; the table's own best has %.7g", atof(in_table)) : "");
+    if (calls)
+        printf("%-15s%s\n", "reward calls", calls);
+    else if (counted && orw_dictionary_get(settings->keys, "finetune.call_limit"))
+        printf("%-15sat most %ld\n", "reward calls", counted);
+    else
+        printf("%-15sat most %ld%s\n", "reward calls", settings->calls,
+               run->resumed ? ", and some again for each restart" : "");
     return ORW_OK;
 }
 

@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "orw/private/driver.h"
+#include "orw/private/job_table.h"
 #include "orw/store.h"
 #include "tune.h"
 
@@ -35,13 +36,13 @@ static int available_cores(void) {
     return sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
 }
 
-/* The output of `orw run QUESTION`. The keys go on its command line, since nothing is written before they are known to
- * be valid. */
-static int ask(const tune_request *request, const tune_settings *settings, const tune_run *run, const char *question,
-               char **answer) {
-    enum { FIXED = 6 };
+/* The output of `orw run --plan --cost`. The keys go on its command line, since nothing is written before they are
+ * known to be valid. */
+static int ask_for_plan(const tune_request *request, const tune_settings *settings, const tune_run *run,
+                        char **answer) {
+    enum { FIXED = 7 };
     const int keys = orw_dictionary_size(settings->keys);
-    const char *const fixed[FIXED] = {run->orw, "run", settings->defaults, "--out", request->out, question};
+    const char *const fixed[FIXED] = {run->orw, "run", settings->defaults, "--out", request->out, "--plan", "--cost"};
     ORW_LOCAL(orw_free) char *texts = malloc((size_t)keys * ORW_FORMATTED);
     ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + 1), sizeof *command);
     if (!texts || !command) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
@@ -54,38 +55,43 @@ static int ask(const tune_request *request, const tune_settings *settings, const
     return orw_jobs_capture(command, answer);
 }
 
-static int find_run(const tune_request *request, const tune_settings *settings, tune_run *run) {
-    ORW_LOCAL(orw_free) char *list = NULL;
-    char state[16], folder[256], more;
-    const int status = ask(request, settings, run, "--list", &list);
-    if (status != 0) return status;
-    if (sscanf(list, "%*[^\n] %*s %*s %15s %255s%*[^\n] %c", state, folder, &more) != 2)
-        return orw_cli_status(orw_error(ORW_ERR_INPUT, "orw tune: expected one run, with one --alpha and one --seed; "
-                                                       "`orw run` makes several"));
-    snprintf(run->folder, sizeof run->folder, "%s/%s/runs/%s", request->out,
-             orw_dictionary_get(settings->keys, "experiment.name"), folder);
-    run->complete = strcmp(state, "complete") == 0;
-    run->resumed = strcmp(state, "interrupted") == 0;
-    return 0;
+static orw_status read_plan(char *text, const char *out, tune_run *run) {
+    ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
+    FILE *file = fmemopen(text, strlen(text), "r");
+    if (!file) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    const orw_status status = orw_job_table_read(file, &table);
+    fclose(file);
+    ORW_CALL(status);
+    if (table.count != 2)
+        return orw_error(ORW_ERR_INPUT,
+                         "orw tune: expected one run, with one --alpha and one --seed; `orw run` makes several");
+    snprintf(run->folder, sizeof run->folder, "%s/%s/runs/%s", out, table.experiment, table.jobs[1].folder);
+    run->complete = table.jobs[1].state == ORW_JOB_COMPLETE;
+    run->resumed = table.jobs[1].state == ORW_JOB_INTERRUPTED;
+    for (const orw_job *job = table.jobs; job < table.jobs + table.count; job++) {
+        if (job->state == ORW_JOB_COMPLETE) continue;
+        run->cost.divided += job->cost.divided;
+        run->cost.repeated += job->cost.repeated;
+        run->cost.uncounted += job->cost.uncounted;
+    }
+    return ORW_OK;
 }
 
-static int print_cost(const tune_request *request, const tune_settings *settings, const tune_run *run) {
-    ORW_LOCAL(orw_free) char *table = NULL;
-    const int status = ask(request, settings, run, "--cost", &table);
-    if (status != 0) return status;
-    double seconds = 0, untimed_calls = 0;
-    for (const char *line = table; (line = strchr(line, '\n')); line++) {
-        double divided, repeated, untimed;
-        if (sscanf(line, "%*s %lf %lf %*s %*s %*s %lf", &divided, &repeated, &untimed) != 3) continue;
-        seconds += divided + repeated;
-        untimed_calls += untimed;
-    }
-    orw_log("cost: at most %ld reward calls, and about %s%s%s", settings->calls,
+static int find_run(const tune_request *request, const tune_settings *settings, tune_run *run) {
+    ORW_LOCAL(orw_free) char *plan = NULL;
+    const int status = ask_for_plan(request, settings, run, &plan);
+    return status != 0 ? status : orw_cli_status(read_plan(plan, request->out, run));
+}
+
+static void print_cost(const tune_request *request, const tune_settings *settings, const tune_run *run) {
+    const double seconds = run->cost.divided + run->cost.repeated;
+    if (seconds == 0) return;
+    orw_log("cost: at most %ld reward calls, and about %s%s%s",
+            run->resumed && request->calls ? request->calls : settings->calls,
             seconds < 120 ? ORW_FORMAT("%.0f core-seconds", seconds + 0.5)
                           : ORW_FORMAT("%.0f core-minutes", seconds / 60),
-            untimed_calls > 0 ? " besides the reward's own time" : "",
+            run->cost.uncounted > 0 ? " besides the reward's own time" : "",
             request->control ? "; the control costs as much again" : "");
-    return 0;
 }
 
 /* The length of the finished run in the folder; 0: there is none. */
@@ -112,11 +118,11 @@ static int find_shorter_run(const tune_request *request, const tune_settings *se
             orw_error(ORW_ERR_INPUT,
                       "--calls: %s has a longer run (%s = %d, not %d); expected at least its budget, or another --out",
                       request->out, key, finished, asked));
-    if (request->prepare)
-        return orw_cli_status(orw_error(ORW_ERR_INPUT,
-                                        "--prepare: orw submit cannot continue the finished run in %s; expected orw "
-                                        "tune itself in a batch job, or another --out",
-                                        request->out));
+    const long least = settings->table ? 0 : orw_calls_to_continue(&settings->schedule, run->folder, finished);
+    if (request->calls && request->calls < least)
+        return orw_cli_status(orw_error(
+            ORW_ERR_INPUT, "--calls: found %d, expected at least %ld to continue %s by a round and an evaluation",
+            request->calls, least, request->out));
     run->resumed = true;
     return 0;
 }
@@ -126,7 +132,8 @@ static int start_run(const tune_request *request, const tune_run *run, const cha
     if (run->resumed) *option++ = "--extend";
     if (request->control) *option = "--control";
     if (!request->prepare) return orw_jobs_run(&(orw_jobs){command, request->jobs, request->out, false});
-    printf("orw submit '%s' --out '%s'%s\n", path, request->out, request->control ? " --control" : "");
+    printf("orw submit '%s' --out '%s'%s%s\n", path, request->out, run->resumed ? " --extend" : "",
+           request->control ? " --control" : "");
     return 0;
 }
 
@@ -159,7 +166,7 @@ static int tune(const tune_request *request, tune_settings *settings) {
     int status = chosen == ORW_STOPPED ? ORW_EXIT_STOPPED : orw_cli_status(chosen);
     if (status == 0) status = find_run(request, settings, &run);
     if (status == 0 && !run.complete && !run.resumed) status = find_shorter_run(request, settings, &run);
-    if (status == 0 && !run.complete) status = print_cost(request, settings, &run);
+    if (status == 0 && !run.complete) print_cost(request, settings, &run);
     if (status == 0) status = configure_and_run(request, settings, &run);
     if (status != 0 || request->prepare) return status;
     status = orw_tune_write_outputs(request, settings, &run);

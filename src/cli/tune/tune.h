@@ -4,6 +4,8 @@
 
 #include "../cli.h"
 #include "orw/local.h"
+#include "orw/private/call_limit.h"
+#include "orw/private/cost.h"
 
 /* The command line. Texts that were not given are NULL. */
 typedef struct tune_request {
@@ -22,6 +24,7 @@ typedef struct tune_settings {
     bool table;                   /* the samples are designs */
     const char *length_key;       /* the one key that a larger budget changes */
     long calls;                   /* of the reward, at most, in a run that is not interrupted */
+    orw_call_schedule schedule;   /* of pictures */
 } tune_settings;
 
 /* The run that the settings describe. */
@@ -29,7 +32,8 @@ typedef struct tune_run {
     const char *orw;         /* this program */
     char folder[ORW_OUTPUT]; /* its results */
     bool complete;
-    bool resumed; /* it starts from a checkpoint, or from the end of a shorter run */
+    bool resumed;  /* it starts from a checkpoint, or from the end of a shorter run */
+    orw_cost cost; /* of the jobs that are not complete; 0 seconds: unknown */
 } tune_run;
 
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */

@@ -1,6 +1,6 @@
 /* job_table.h - the plan of an experiment: a row for each job. docs/running.md describes the columns. */
-#ifndef ORW_PROGRAM_JOB_TABLE_H
-#define ORW_PROGRAM_JOB_TABLE_H
+#ifndef ORW_PRIVATE_JOB_TABLE_H
+#define ORW_PRIVATE_JOB_TABLE_H
 
 #include "orw/private/cost.h"
 
@@ -35,7 +35,7 @@ void orw_job_table_clear(orw_job_table *table);
 void orw_job_table_print(const orw_job_table *table, bool with_cost); /* --plan */
 void orw_job_table_print_list(const orw_job_table *table);            /* --list */
 void orw_job_table_print_cost(const orw_job_table *table);            /* --cost */
-/* Reads what scheduling needs from the output of --plan: experiment, names, states, ranks and options. */
+/* Reads the output of --plan: experiment, names, states, ranks, options, folders, seconds and uncounted scores. */
 orw_status orw_job_table_read(FILE *file, orw_job_table *table);
 
 #endif

@@ -1,0 +1,97 @@
+/* limit.c - counts a run's reward calls before they are made. The count is a file of its own, because a checkpoint
+ * would miss the calls that a kill has wasted. */
+#include "limit.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "orw/local.h"
+#include "orw/private/call_limit.h"
+
+enum { TRIAL = 4 }; /* samples on which a process may try the reward when it starts */
+
+/* The base model's evaluation and the run may be two jobs. Each scores a few pieces twice (pieces.c). */
+long orw_calls_planned(const orw_call_schedule *schedule, long rounds) {
+    const long evaluations = 1 + (rounds + schedule->evaluate_every - 1) / schedule->evaluate_every;
+    const long repeated = MAX(2L * schedule->piece, (long)ORW_MOST_RECHECKED + schedule->piece);
+    return 2L * TRIAL + rounds * schedule->batch + evaluations * schedule->evaluate_count +
+           MIN(repeated, schedule->evaluate_count) + MIN(repeated, schedule->batch);
+}
+
+long orw_calls_counted(const char *folder) {
+    long calls = 0;
+    FILE *file = fopen(ORW_FORMAT("%s/calls.txt", folder), "re");
+    if (!file) return 0;
+    const bool valid = fscanf(file, "%15ld", &calls) == 1 && calls > 0;
+    fclose(file);
+    return valid ? calls : 0;
+}
+
+static long calls_after_start(const orw_call_schedule *schedule, long counted, long rounds) {
+    return (counted ? counted : orw_calls_planned(schedule, rounds)) + (counted || rounds ? TRIAL : 0);
+}
+
+long orw_calls_to_continue(const orw_call_schedule *schedule, const char *folder, long rounds) {
+    return calls_after_start(schedule, orw_calls_counted(folder), rounds) + schedule->batch + schedule->evaluate_count;
+}
+
+/* ---------------------------------------------------------------- in a run -------------------------------------- */
+
+static long limit_of(const orw_finetune_state *state) {
+    return state->search ? 0 : (long)orw_number_of(state->setup->place->config, "finetune.call_limit");
+}
+
+static orw_call_schedule schedule_of(const orw_finetune_state *state) {
+    const orw_config *config = state->setup->place->config;
+    const int batch = state->batch->plan.batch, count = orw_config_int(config, "evaluate.count");
+    const int piece = orw_reward_piece(state->setup->rewards->part[0].reward, config);
+    return (orw_call_schedule){batch, count, orw_config_int(config, "evaluate.every"),
+                               piece ? piece : MAX(batch, count)};
+}
+
+static orw_status read_count(const orw_finetune_state *state, long *calls) {
+    *calls = orw_comm_rank(state->comm) == 0 ? orw_calls_counted(state->setup->place->directory) : 0;
+    return orw_comm_broadcast(state->comm, calls, sizeof *calls);
+}
+
+static orw_status write_count(const orw_finetune_state *state, long calls) {
+    const char *path = ORW_FORMAT("%s/calls.txt", state->setup->place->directory), *text = ORW_FORMAT("%ld\n", calls);
+    return orw_comm_agree(state->comm,
+                          orw_comm_rank(state->comm) == 0 ? orw_replace_file(path, text, strlen(text)) : ORW_OK);
+}
+
+orw_status orw_limit_start(orw_finetune_state *state) {
+    long counted;
+    if (!limit_of(state)) return ORW_OK;
+    const orw_call_schedule schedule = schedule_of(state);
+    ORW_CALL(read_count(state, &counted));
+    state->pace.rewards_checked = counted || state->round;
+    ORW_CALL(write_count(state, calls_after_start(&schedule, counted, state->round)));
+    return state->round > 0 && state->sums.updates == 0 ? orw_limit_plan(state) : ORW_OK;
+}
+
+/* A step that a signal stops keeps its scores, and is charged when it resumes. */
+orw_status orw_limit_charge(orw_finetune_state *state, int calls, orw_status (*step)(orw_finetune_state *)) {
+    long before;
+    if (!limit_of(state)) return step(state);
+    ORW_CALL(read_count(state, &before));
+    ORW_CALL(write_count(state, before + calls));
+    const orw_status status = step(state);
+    if (status == ORW_STOPPED) ORW_CALL(write_count(state, before));
+    return status;
+}
+
+orw_status orw_limit_plan(orw_finetune_state *state) {
+    long calls;
+    if (!limit_of(state) || state->round == state->rounds) return ORW_OK;
+    const orw_call_schedule schedule = schedule_of(state);
+    const bool evaluated = orw_table_get(state->evaluation, -1, "round") == (double)state->round;
+    const long evaluations = 1 + (state->round % schedule.evaluate_every == 0 && !evaluated);
+    ORW_CALL(read_count(state, &calls));
+    if (calls + schedule.batch + evaluations * schedule.evaluate_count <= limit_of(state)) return ORW_OK;
+    orw_log("%s: ends after %lld of %d rounds, because another would exceed %ld reward calls (finetune.call_limit)",
+            state->setup->place->directory, (long long)state->round, state->rounds, limit_of(state));
+    state->rounds = (int)state->round;
+    state->evaluation->rows -= evaluated; /* only the last evaluation writes its samples */
+    return ORW_OK;
+}

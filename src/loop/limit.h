@@ -1,0 +1,13 @@
+/* limit.h - private: keeps a run within finetune.call_limit. Collective. Without a limit, nothing is counted. */
+#ifndef ORW_LOOP_LIMIT_H
+#define ORW_LOOP_LIMIT_H
+
+#include "finetune.h"
+
+orw_status orw_limit_start(orw_finetune_state *state); /* when the checkpoint is loaded, or there is none */
+/* Runs a step that scores `calls` samples. */
+orw_status orw_limit_charge(orw_finetune_state *state, int calls, orw_status (*step)(orw_finetune_state *));
+/* After a round, before its evaluation: makes it the last one if another would exceed the limit. */
+orw_status orw_limit_plan(orw_finetune_state *state);
+
+#endif
