@@ -78,7 +78,7 @@ def screen(known: Array, scores: Array, candidates: Array, count: int) -> list[i
         return np.asarray((1 + r) * np.exp(-r))
 
     predicted = kernel(candidates) @ np.linalg.solve(kernel(x) + 0.02 * np.eye(len(x)), ranks - ranks.mean())
-    nearest, spacing = cdist(candidates, known).min(axis=1), 0.15 * np.sqrt(x.shape[1])
+    nearest, spacing = cdist(candidates, known).min(axis=1), 0.1 * np.sqrt(x.shape[1])
     chosen: list[int] = []
     while len(chosen) < count and nearest.max() > 0:
         while nearest.max() < spacing:
@@ -91,7 +91,7 @@ def screen(known: Array, scores: Array, candidates: Array, count: int) -> list[i
 def gaussian(table: Table, objective: Objective, seed: int) -> None:
     """Replay and screening with a Gaussian in place of the flow. Its moments are those of the weighted designs, mixed with
     the table's in the ratio 1 : alpha."""
-    alpha, batch, draws, replay = 0.3, 12, 768, 12
+    alpha, batch, draws, replay = 0.3, 12, 768, 6
     rng = np.random.default_rng(seed)
     prior = np.cov(table.encode(table.rows).T)
     while objective.left and not np.isfinite(objective.scores).any():
