@@ -3,8 +3,9 @@
 
 Both have the networks of `orw bench --filter loop/latent`, with random weights. Every update takes 64 fresh samples: 12 evaluations of the
 flow, the decoder, the reward network, the paper's loss with alpha > 0, clipping, Adam and a row of the log. PyTorch draws and scores the
-samples of all 100 updates between two refreshes at once, in the pieces that suit it best. Needs torch, a C++ compiler for --compile, and an
-idle core: these are wall times. Prints updates per second of orw and of PyTorch's settings, and the ratio to the fastest."""
+samples of all 100 updates between two refreshes at once, in the pieces that suit it best. Needs torch, and a C++ compiler for --compile.
+Wall times need an idle core. With --clock cpu, orw's time includes the start and end of its run, so give it more --seconds.
+Prints updates per second of orw and of PyTorch's settings, and the ratio to the fastest."""
 import argparse
 import copy
 import os
@@ -18,6 +19,7 @@ from torch import Tensor, nn
 from torch.nn import functional
 
 BATCH, REFRESH, STEPS, LATENT, WIDTH, FEATURES = 64, 100, 6, 16, 192, 16
+SETTINGS = ((6400, False), (800, False), (320, False), (320, True), (128, False), (128, True))  # samples at a time, channels last
 
 
 class Flow(nn.Module):
@@ -94,16 +96,18 @@ def make_epoch(compiled: bool, piece: int, channels_last: bool) -> Callable[[], 
     return epoch
 
 
-def time_torch(epoch: Callable[[], None], seconds: float) -> float:
-    began, epochs = time.perf_counter(), 0
-    while time.perf_counter() - began < seconds:
+def time_torch(epoch: Callable[[], None], seconds: float, clock: str) -> float:
+    now = time.process_time if clock == "cpu" else time.perf_counter
+    began, end, epochs = now(), time.perf_counter() + seconds, 0
+    while time.perf_counter() < end:
         epoch()
         epochs += 1
-    return epochs * REFRESH / (time.perf_counter() - began)
+    return epochs * REFRESH / (now() - began)
 
 
-def time_orw(program: str, seconds: float) -> dict[str, float]:
-    said = subprocess.run([program, "bench", "--filter", "loop/latent", "--seconds", str(seconds)], check=True, capture_output=True, text=True)
+def time_orw(program: str, seconds: float, clock: str) -> dict[str, float]:
+    command = [program, "bench", "--filter", "loop/latent", "--seconds", str(seconds), "--clock", clock]
+    said = subprocess.run(command, check=True, capture_output=True, text=True)
     return {row[1]: float(row[2]) for row in (line.split("\t") for line in said.stdout.splitlines()) if row[0] == "loop/latent"}
 
 
@@ -113,21 +117,25 @@ def main() -> None:
     parser.add_argument("--compile", action="store_true", help="also try torch.compile")
     parser.add_argument("--seconds", type=float, default=5, help="of each timing")
     parser.add_argument("--turns", type=int, default=5, help="timings of orw and of PyTorch's fastest setting; medians are printed")
+    parser.add_argument("--clock", default="wall", choices=("wall", "cpu"))
     arguments = parser.parse_args()
+    timing = arguments.seconds, arguments.clock
     torch.set_num_threads(1)
     fastest = 0.0
     for compiled in (False, True)[:1 + arguments.compile]:
-        for piece, channels_last in ((6400, False), (800, False), (320, False), (320, True), (128, False), (128, True)):
+        for piece, channels_last in SETTINGS:
             epoch = make_epoch(compiled, piece, channels_last)
             epoch()
-            rate = time_torch(epoch, arguments.seconds)
+            rate = time_torch(epoch, *timing)
             print(f"# PyTorch {torch.__version__}, compiled {compiled}, pieces of {piece}, channels last {channels_last}: {rate:.1f}", flush=True)
             if rate > fastest:
                 fastest, setting = rate, (compiled, piece, channels_last)
     best = make_epoch(*setting)
     best()
-    turns = [(time_orw(arguments.orw, arguments.seconds), time_torch(best, arguments.seconds)) for _ in range(arguments.turns)]
-    ours, share = (statistics.median(found[name] for found, _ in turns) for name in ("rounds_mean", "rounds_share"))
+    turns = [(time_orw(arguments.orw, *timing), time_torch(best, *timing)) for _ in range(arguments.turns)]
+    metric = "rounds_run" if arguments.clock == "cpu" else "rounds_mean"
+    ours = statistics.median(found[metric] for found, _ in turns)
+    share = statistics.median(found["rounds_share"] * found[metric] / found["rounds_mean"] for found, _ in turns)
     theirs = statistics.median(rate for _, rate in turns)
     print("# orw, updates/s\tshare of the peak, %\tPyTorch, updates/s\tratio")
     print(f"{ours:.1f}\t{share:.1f}\t{theirs:.1f}\t{ours / theirs:.2f}")
