@@ -53,6 +53,13 @@ static double rate_at(const orw_optimiser *optimiser, int64_t step) {
     return rate;
 }
 
+/* The loops below take so many steps for each cache line that a core does not reach its next misses in time. */
+enum { LINE = 16, BLOCK = 2 * LINE, AHEAD = 16 * BLOCK };
+static inline __attribute__((always_inline)) void prefetch_ahead(const float *x) {
+    __builtin_prefetch(x + AHEAD);
+    __builtin_prefetch(x + AHEAD + LINE);
+}
+
 /* What does not change from number to number of one step. */
 typedef struct adam {
     float beta1, beta2, rate, root2, epsilon, keep;
@@ -71,8 +78,10 @@ static void move(const adam *a, size_t count, const float *restrict gradient, fl
 void orw_squares_add(orw_squares *squares, size_t count, const float *x) {
     orw_squares sum = *squares;
     size_t i = 0;
-    for (; i + ORW_NORM_LANES <= count; i += ORW_NORM_LANES)
+    for (; i + ORW_NORM_LANES <= count; i += ORW_NORM_LANES) {
+        if (i + AHEAD < count) __builtin_prefetch(x + i + AHEAD);
         for (size_t j = 0; j < ORW_NORM_LANES; j++) sum.lane[j] += (double)x[i + j] * x[i + j];
+    }
     for (; i < count; i++) sum.rest += (double)x[i] * x[i];
     *squares = sum;
 }
@@ -118,7 +127,16 @@ void orw_optimiser_move(orw_optimiser *optimiser, size_t first, size_t count, fl
                     .root2 = (float)(1 / sqrt(correction2)),
                     .epsilon = (float)optimiser->epsilon,
                     .keep = (float)(1 - optimiser->rate_now * optimiser->weight_decay)};
-    move(&a, count, gradient + first, optimiser->moment1 + first, optimiser->moment2 + first, values + first);
+    float *m = optimiser->moment1, *v = optimiser->moment2;
+    size_t i = first;
+    for (; i + AHEAD + BLOCK <= first + count; i += BLOCK) {
+        prefetch_ahead(gradient + i);
+        prefetch_ahead(m + i);
+        prefetch_ahead(v + i);
+        prefetch_ahead(values + i);
+        move(&a, BLOCK, gradient + i, m + i, v + i, values + i);
+    }
+    move(&a, first + count - i, gradient + i, m + i, v + i, values + i);
 }
 
 orw_status orw_optimiser_step(orw_optimiser *optimiser, float *values, float *gradient) {

@@ -104,7 +104,21 @@ static void test_moving_average(void) {
     ok(average[0] == 1 && average[1] == -3, "decay 0 copies");
 }
 
+/* A long vector is stepped in blocks and a remainder. The first step is the rate, against the gradient's sign. */
+static void test_long_vector(void) {
+    enum { LONG = 1001 };
+    float values[LONG] = {0}, gradient[LONG];
+    orw_optimiser *optimiser = NULL;
+    if (orw_optimiser_create(LONG, &optimiser) != ORW_OK) return;
+    for (int i = 0; i < LONG; i++) gradient[i] = i % 3 ? 1 : -1;
+    bool right = orw_optimiser_step(optimiser, values, gradient) == ORW_OK;
+    for (int i = 0; i < LONG; i++) right = right && fabs(values[i] / optimiser->rate + gradient[i]) < 1e-3;
+    ok(right, "every number of a long vector moves once");
+    orw_optimiser_destroy(&optimiser);
+}
+
 int main(void) {
+    test_long_vector();
     test_adamw();
     test_clip_and_schedule();
     test_scheduled_decay();
