@@ -15,7 +15,7 @@ method = orw
 alpha = 0.3
 END
 cat latent.conf groups > one.conf
-settings='--set model.mlp_width=32 --set model.mlp_blocks=1 --set pretrain.updates=400 --set pretrain.rate=5e-3 --set parallel.shards=4
+settings='--set model.mlp_width=48 --set model.mlp_blocks=1 --set pretrain.updates=400 --set pretrain.rate=5e-3 --set parallel.shards=4
     --set classifier_a.init=digits-latent-classifier_a --set classifier_b.init=mnist-classifier_b --set checkpoint.updates=20 --quiet'
 settings=$(echo "$settings" | sed "s,init=\([^ ]*\),init=$ORW_ROOT/data/models/\1.h5,g")
 # shellcheck disable=SC2086
