@@ -82,7 +82,7 @@ void orw_copy_measured(const orw_sample_set *set, size_t first, size_t width, fl
 
 /* Some columns at a time: the rows are the node's, and no rank has room for a copy. */
 orw_status orw_measure_spread(const orw_sample_set *set, double *spread) {
-    enum { COLUMNS = 64 };
+    enum { COLUMNS = 256 };
     const size_t D = orw_batch_as_measured(set).D;
     const int count = orw_batch_present(set->batch);
     double total = 0;

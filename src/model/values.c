@@ -30,11 +30,21 @@ void orw_parameter_read(const orw_parameter *parameter, const float *values, siz
     orw_type_of(parameter->type)->widen(stored_at(parameter, values, first), numbers, count);
 }
 
+/* to[columns, rows] from from[rows, columns], in bands of rows whose cache lines are read to their ends. */
+static void transpose(const float *from, size_t rows, size_t columns, float *to) {
+    enum { BAND = 8 };
+    for (size_t first = 0; first < rows; first += BAND)
+        for (size_t j = 0; j < columns; j++)
+            for (size_t i = first; i < rows && i < first + BAND; i++) to[j * rows + i] = from[i * columns + j];
+}
+
 /* Matrices are stored as PyTorch has them, and nothing else is stored as anything but float32. */
 void orw_parameter_export(const orw_parameter *parameter, const float *values, float *torch) {
     const float *stored = orw_parameter_data(parameter, values);
     if (parameter->layout == ORW_LAYOUT_PLAIN)
         orw_parameter_read(parameter, values, 0, parameter->count, torch);
+    else if (parameter->layout == ORW_LAYOUT_DENSE)
+        transpose(stored, (size_t)parameter->shape[1], (size_t)parameter->shape[0], torch);
     else
         for (size_t j = 0; j < parameter->count; j++) torch[j] = stored[place(parameter, j)];
 }
@@ -43,6 +53,8 @@ void orw_parameter_import(const orw_parameter *parameter, const float *torch, fl
     float *stored = orw_parameter_data(parameter, values);
     if (parameter->layout == ORW_LAYOUT_PLAIN)
         orw_type_of(parameter->type)->narrow(torch, stored_at(parameter, values, 0), parameter->count);
+    else if (parameter->layout == ORW_LAYOUT_DENSE)
+        transpose(torch, (size_t)parameter->shape[0], (size_t)parameter->shape[1], stored);
     else
         for (size_t j = 0; j < parameter->count; j++) stored[place(parameter, j)] = torch[j];
 }

@@ -12,7 +12,7 @@
 
 static const double share = 0.005;   /* of the time since creation that may go into writing ... */
 static const double allowance = 0.2; /* ... after this many seconds of writing: short runs see every row at once */
-static const double interval = 0.25; /* seconds between updates while they have had more than their share */
+static const double interval = 1;    /* seconds between updates while they have had more than their share */
 
 typedef struct mirror {
     const char *name;
