@@ -83,25 +83,35 @@ static void update_nearest(int count, const float *x, size_t D, const float *poi
     for (int c = 0; c < count; c++) nearest[c] = distance(x + (size_t)c * D, point, D, nearest[c]);
 }
 
+static int compare_predictions(const void *a, const void *b, void *predictions) {
+    const int i = *(const int *)a, j = *(const int *)b;
+    const double *predicted = predictions;
+    return predicted[i] == predicted[j] ? i - j : predicted[i] > predicted[j] ? -1 : 1;
+}
+
 orw_status orw_screen_choose(const orw_archive *archive, int count, const float *x, const double *predicted,
                              double spacing, int wanted, int *chosen, int *found) {
     const double shrink = 0.8, least = 1e-9;
     const size_t D = archive->D;
     ORW_LOCAL(orw_free) double *nearest = calloc((size_t)count, sizeof *nearest);
-    if (!nearest) return orw_error(ORW_ERR_SYSTEM, "no memory for %d candidates", count);
+    ORW_LOCAL(orw_free) int *compared = calloc((size_t)count, sizeof *compared); /* with so many of the archive */
+    ORW_LOCAL(orw_free) int *order = calloc((size_t)count, sizeof *order);
+    if (!nearest || !compared || !order) return orw_error(ORW_ERR_SYSTEM, "no memory for %d candidates", count);
     spacing = fmax(spacing, least);
-    for (int c = 0; c < count; c++) nearest[c] = spacing;
-    for (int i = 0; i < archive->count; i++) update_nearest(count, x, D, archive->x + (size_t)i * D, nearest);
-    for (*found = 0; *found < wanted && spacing >= least;) {
-        int best = -1;
-        for (int c = 0; c < count; c++)
-            if (nearest[c] >= spacing && (best < 0 || predicted[c] > predicted[best])) best = c;
-        if (best < 0) {
-            spacing *= shrink;
-            continue;
+    for (int c = 0; c < count; c++) nearest[c] = spacing, order[c] = c;
+    qsort_r(order, (size_t)count, sizeof *order, compare_predictions, (void *)predicted);
+    *found = 0;
+    while (*found < wanted && spacing >= least) {
+        for (int k = 0; k < count && *found < wanted; k++) {
+            const int c = order[k];
+            const float *candidate = x + (size_t)c * D;
+            while (compared[c] < archive->count && nearest[c] >= spacing)
+                nearest[c] = distance(candidate, archive->x + (size_t)compared[c]++ * D, D, nearest[c]);
+            if (nearest[c] < spacing) continue;
+            chosen[(*found)++] = c;
+            update_nearest(count, x, D, candidate, nearest);
         }
-        chosen[(*found)++] = best;
-        update_nearest(count, x, D, x + (size_t)best * D, nearest);
+        spacing *= shrink;
     }
     return ORW_OK;
 }
