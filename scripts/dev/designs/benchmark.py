@@ -89,7 +89,7 @@ def result(problem: str, method: str, calls: int, seed: int, args: argparse.Name
             objective = Objective(table, PROBLEMS[problem].reward, calls)
             PEERS[method](table, objective, seed)
             rows, scores = objective.rows, objective.scores
-        numbers = {"seconds": sum(os.times()[:4]) - began, **measure(problem, table, rows, scores)}
+        numbers: dict[str, object] = {"seconds": sum(os.times()[:4]) - began, **measure(problem, table, rows, scores)}
         path.with_suffix(".partial").write_text(json.dumps(numbers))
         path.with_suffix(".partial").rename(path)
     return {"problem": problem, "calls": calls, "method": method, **json.loads(path.read_text())}
