@@ -246,6 +246,7 @@ stage_setup() {
         return
     fi
     begin setup 1
+    [ "$verbose" = yes ] || needs_log=$out/log.txt
     needs_install "$yes"
     finish
 }

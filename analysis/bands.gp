@@ -7,7 +7,7 @@ set xlabel xlabel noenhanced
 set ylabel ylabel noenhanced
 
 # Long numbers need room under a panel.
-if (exists("panel")) { stats word(files, 1) using 1 nooutput; if (STATS_max >= 10000) { set xtics tic_step(STATS_max) } }
+if (exists("panel")) { stats word(files, 1) using 1 nooutput; if (STATS_max >= 100) { set xtics tic_step(STATS_max) } }
 
 level = base eq "" ? NaN : real(base)
 # Where hardly anything moves, an axis of a hundredth of the base model's level, or of a share: not one of rounding errors.

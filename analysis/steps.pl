@@ -5,6 +5,7 @@
 #   judge    tables to OUT/claims.tsv and OUT/verdicts.tsv; needs no gnuplot
 #   draw     tables to figures, in OUT/figures
 #   report   judge, and OUT/report.html with the figures that are there
+#   summary  prints the verdicts with their numbers and controls
 #   current  prints yes where the folder is one for the current rules, no where it is one for analysis/legacy
 # --only restricts export and draw. --checks replaces an experiment's table of checks. ORW names the tool.
 use strict;
@@ -17,6 +18,7 @@ use Repro::Export qw(experiments_in export_experiment);
 use Repro::Figures qw(draw_experiment);
 use Repro::Judge qw(judge read_results write_verdicts);
 use Repro::Report qw(write_report);
+use Repro::Summary qw(summary_lines);
 use Repro::Table qw(names_in);
 use Repro::Version qw(is_current);
 use File::Path qw(remove_tree);
@@ -56,14 +58,21 @@ sub judged {
     return $results;
 }
 
-my %STEPS = (export => \&export, draw => \&draw, judge => \&judged, report => sub { write_report(judged()) },
+sub summary {
+    my $results = read_results($home, $out, $profile);
+    judge($results, %checks);
+    print tr/\x00-\x1f\x7f/?/r, "\n" for summary_lines($results);
+    return;
+}
+
+my %STEPS = (export => \&export, draw => \&draw, judge => \&judged, report => sub { write_report(judged()) }, summary => \&summary,
     current => sub { print is_current($home, $orw // 'orw', $out, $profile) ? "yes\n" : "no\n" });
 
 eval {
     local $SIG{__WARN__} = sub { die @_ };
     for (@ARGV) { utf8::encode($_) if utf8::is_utf8($_) } # under PERL_UNICODE
     GetOptions('out=s' => \$out, 'profile=s' => \$profile, 'only=s' => \$only, 'checks=s' => \%checks);
-    die "found '@ARGV', expected steps: export, judge, draw, report or current\n" if !@ARGV || grep { !$STEPS{$_} } @ARGV;
+    die "found '@ARGV', expected steps: export, judge, draw, report, summary or current\n" if !@ARGV || grep { !$STEPS{$_} } @ARGV;
     die "--out: found '$out', expected the folder of a run's results\n" unless -d $out;
     $out = abs_path($out);
     die "--only: found '$only', expected an experiment of these results\n" if $only ne '' && !grep { is_wanted($_) } names_in($out), names_in("$out/figures/data");

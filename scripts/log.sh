@@ -43,4 +43,17 @@ say() {
     printf '%s\n' "$1" >&"$shown_out"
 }
 
-new_warnings() { [ -z "$log" ] || since_mark | awk '/^warning: / { n++ } END { if (n) printf "; %d warning%s in the log", n, (n > 1 ? "s" : "") }'; }
+# Prints the number of the stage's warnings. Of those that its experiment expects, the log gets the reason instead.
+new_warnings() {
+    [ -n "$log" ] || return 0
+    since_mark | awk -F '\t' -v stage="${own:+own/}$current" '
+        NR == FNR { if (!/^#/ && stage ~ "^run/(" $1 ")$") reason[$2] = $3; next }
+        /^warning: / {
+            for (words in reason) if (index($0, words)) { seen[words]; next }
+            n++
+        }
+        END {
+            for (words in seen) printf "The warnings with \"%s\" are expected: %s.\n", words, reason[words] | "cat >&2"
+            if (n) printf "; %d warning%s in the log", n, (n > 1 ? "s" : "")
+        }' "$root/scripts/expected-warnings.tsv" -
+}

@@ -45,7 +45,7 @@ needs_missing() {
     done
 }
 
-needs_apt() { # needs_apt SUDO ARGUMENT...: one retry, because mirrors hiccup
+needs_apt_twice() { # needs_apt_twice SUDO ARGUMENT...: one retry, because mirrors hiccup
     local sudo=$1
     shift
     # shellcheck disable=SC2086
@@ -54,6 +54,17 @@ needs_apt() { # needs_apt SUDO ARGUMENT...: one retry, because mirrors hiccup
         sleep 3
         $sudo env DEBIAN_FRONTEND=noninteractive apt-get -q "$@"
     }
+}
+
+# Where $needs_log names a file, apt writes there, and only a failure shows its last lines.
+needs_apt() { # needs_apt SUDO ARGUMENT...
+    if [ -z "${needs_log:-}" ] || ! { mkdir -p "${needs_log%/*}" && : >> "$needs_log"; } 2> /dev/null; then
+        needs_apt_twice "$@"
+        return
+    fi
+    [ -n "${needs_announced:-}" ] || echo "installing the missing packages with apt-get, which writes to $needs_log"
+    needs_announced=yes
+    needs_apt_twice "$@" >> "$needs_log" 2>&1 || { tail -n 5 "$needs_log" >&2; return 1; }
 }
 
 needs_numpy() { "$1" -c 'import importlib.util as u, sys; sys.exit(not u.find_spec("numpy"))' 2> /dev/null; }
@@ -95,7 +106,7 @@ needs_install() { # needs_install yes|no
             $sudo true 2> /dev/null || die "missing: $names; run as root: apt-get install $packages (without root: docs/running.md)"
         fi
     fi
-    printf 'missing: %s\n' "$names"
+    [ -n "${needs_log:-}" ] || printf 'missing: %s\n' "$names"
     if [ "$1" = no ] && [ -t 0 ]; then
         read -r -p "apt-get install $packages? [Y/n] " answer
         case $answer in '' | [yY]*) ;; *) die "missing: $names; expected apt-get install $packages" ;; esac

@@ -70,10 +70,7 @@ stage_figures() {
 
 say_verdicts() {
     [ -f "$out/verdicts.tsv" ] || return 0
-    say "$(awk -F '\t' 'NR > 1 {
-        remarks = $6 == "-" ? "" : $6
-        if ($10 ~ /[^0-9][12] seeds?$/) remarks = remarks (remarks == "" ? "" : "; ") "too few seeds"
-        printf "%-4s %s (%s): %s%s\n", $1, $2, $11, $5, remarks == "" ? "" : " (" remarks ")" }' "$out/verdicts.tsv")"
+    say "$("$root/analysis/steps.pl" summary --out "$out" --profile "$profile")"
 }
 
 are_drawn() {
@@ -100,7 +97,7 @@ draw() { # draw [EXPERIMENT/]
     if [ $# -gt 0 ]; then report; else stamp; fi
 }
 
-report() { "$root/analysis/report.pl" --out "$out" --profile "$profile"; }
+report() { ORW=$bin/orw "$root/analysis/report.pl" --out "$out" --profile "$profile"; }
 
 stamp() {
     report

@@ -35,14 +35,21 @@ plan_experiments() {
     done
 }
 
+# Sets $useful: how many ranks the parsed plan can keep busy. A named launcher makes one run at a time.
+useful_ranks() {
+    useful=${plan[ranks]}
+    [[ -n ${MPIRUN:-} || ${plan[capacity]} -lt $useful ]] || useful=${plan[capacity]}
+}
+
 stage_run() {
-    local experiment
+    local experiment position=0
     plan_experiments
     for experiment in "${experiments[@]:1}"; do # the first one says at once what it lacks
         table=${tables[$experiment]-} parse_plan
         [ -z "${plan[missing]-}" ] || say "$experiment needs downloads before its turn: $fetch_command NAME, for each of ${plan[missing]}"
     done
     for experiment in "${experiments[@]}"; do
+        say_time_left "${experiments[@]:position++}"
         table=${tables[$experiment]-} parse_plan
         [ -z "$own" ] || experiment=${plan[name]-$experiment}
         run_experiment "$experiment"
@@ -52,11 +59,11 @@ stage_run() {
 }
 
 run_experiment() { # run_experiment NAME, whose plan has been parsed
-    local name=$1 program call before jobs=$np useful=${plan[ranks]} status=0 start=(attend USR1)
+    local name=$1 program call before jobs=$np useful status=0 start=(attend USR1)
     call_of "$name"
     [ -x "$program" ] || die "$program: missing, $rebuild"
     need_launcher
-    [[ -n ${MPIRUN:-} || ${plan[capacity]} -lt $useful ]] || useful=${plan[capacity]}
+    useful_ranks
     if [[ -n ${MPIRUN:-} && $useful -lt $np ]]; then # that launcher gets exactly as many ranks as --jobs says
         jobs=$useful
         printf 'run/%s: on %s ranks, as many as it can use\n' "$name" "$jobs"
@@ -78,5 +85,6 @@ run_experiment() { # run_experiment NAME, whose plan has been parsed
     [ $status -eq 0 ] || exit $status
     [ "$before" != "$(state_of "$out/$name")" ] || outcome="up to date"
     finish
+    [ -n "$before" ] || refine_pace "$name"
     [ "$quiet" = no ] || printf '%s/%s: the results are there\n' "$out" "$name" # which the program has not said
 }

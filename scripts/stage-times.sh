@@ -5,6 +5,8 @@ current='' # the stage under way, for the record that an interruption leaves
 current_ranks=1
 started=''
 outcome=''
+pace=''           # the time that this machine takes, in percent of the listed times; empty until it is measured
+listed=0 taken=0  # tenths of a second, of the experiments that have run from nothing
 
 # Of the machine, or as many of them as this job may use; nproc alone obeys OMP_NUM_THREADS, which is about something else.
 cores() { env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc; }
@@ -19,32 +21,85 @@ human() { # human SECONDS
 # expect STAGE CORES: sets $seconds, what it takes from nothing; empty where that is unknown.
 expect() {
     case $1 in
-        setup) seconds=60 ;;
-        build) seconds=$((120 / $2 + 1)) ;;
-        check) seconds=$((1800 / $2)) ;;
+        setup) seconds=30 ;;
+        build) seconds=$((80 / $2 + 5)) ;;
+        check) seconds=$((1000 / $2)) ;;
         rerun) seconds=$((730 / $2)) ;;
-        figures) seconds=15 ;;
-        run/*) seconds=${run_seconds[${1#run/}]-} seconds=${seconds:+$((seconds / $2))} ;;
+        figures) seconds=$((5 * ${pace:-100} / 100)) ;; # of one experiment
+        run/*) seconds=${run_seconds[${1#run/}]-} seconds=${seconds:+$((seconds * ${pace:-100} / 100 / $2))} ;;
         *) seconds=1 ;;
     esac
 }
 
-# What everything that was asked for takes from nothing.
-say_total() {
-    local stage names=() seconds total=0 about=about
-    [[ -z $own && ${#experiments[@]} -gt 0 && " ${stages[*]} " =~ \ (all|run)\  ]] || return 0
-    if [[ " ${stages[*]} " == *" all "* ]]; then
-        names=(data figures)
-        through_orw || names+=(setup build)
-    fi
-    for stage in ${names[@]+"${names[@]}"} "${experiments[@]/#/run/}"; do
-        [[ $stage != run/* ]] || plan_experiment "${stage#run/}" || true # its program may be out of date
-        expect "$stage" "$np"
+# The listed times are those of a fast core, and older ones take up to two and a half times as long.
+estimate() { # estimate SECONDS
+    local least
+    least=$(human "$1")
+    if [ -n "$pace" ]; then echo "about $least"; else echo "$least to $(human $(($1 * 5 / 2)))"; fi
+}
+
+# A classifier reads 5,000 digits once for each rank, all at once, so that other load and shared cores count too.
+probe_speed() {
+    local copies=$np
+    [[ -z ${MPIRUN:-}${SLURM_JOB_ID:-}${PBS_JOBID:-}${LSB_JOBID:-} ]] || copies=1 # the ranks may be on other machines
+    seq "$copies" | xargs -P 0 -I '{}' "$bin/orw" score --reward even_digit --dataset mnist:test --count 5000 \
+        --model "classifier_a=$root/data/models/mnist-classifier_b.h5" > /dev/null 2>&1
+}
+
+measure_pace() {
+    local start listed_tenths=8
+    read_clock
+    start=$clock
+    attend TERM probe_speed || return 0
+    read_clock
+    pace=$((100 * (clock - start) / listed_tenths))
+}
+
+# Whole experiments measure the pace better than the probe does.
+refine_pace() { # refine_pace EXPERIMENT, which has just finished
+    [[ -n $pace && ${#options[@]} -eq 0 && -n ${run_seconds[$1]-} ]] || return 0
+    listed=$((listed + 10 * ${run_seconds[$1]} / current_ranks)) taken=$((taken + clock - started))
+    [ "$taken" -lt 200 ] || [ "$listed" -eq 0 ] || pace=$((100 * taken / listed))
+}
+
+# expect_experiments NAME...: sets $total, their seconds with those of their figures.
+expect_experiments() {
+    local name seconds useful
+    total=0
+    for name; do
+        plan_experiment "$name" || true # its program may be out of date
+        table=${tables[$name]-} parse_plan
+        useful_ranks
+        [[ -n ${tables[$name]-} && $useful -lt $np ]] || useful=$np
+        expect "run/$name" "$useful"
+        total=$((total + seconds))
+        [[ -n $seconds && " ${stages[*]} " =~ \ (all|figures)\  ]] || continue
+        expect figures 1
         total=$((total + seconds))
     done
-    [ "$np" -le 16 ] || about='at least' # a sweep has no more runs than it has
-    [ "$total" -eq 0 ] || printf 'profile %s on %s ranks: %s %s in all (experiments/profiles.tsv), less for what is already there\n' \
-        "$profile" "$np" "$about" "$(human "$total")"
+}
+
+# What everything that was asked for takes from nothing.
+say_total() {
+    local stage seconds total
+    [[ -z $own && ${#experiments[@]} -gt 0 && " ${stages[*]} " =~ \ (all|run)\  ]] || return 0
+    expect_experiments "${experiments[@]}"
+    if [[ " ${stages[*]} " == *" all "* ]] && ! through_orw; then
+        for stage in setup build; do
+            expect "$stage" "$np"
+            total=$((total + seconds))
+        done
+    fi
+    [ "$total" -eq 0 ] || echo "profile $profile on $np ranks: $(estimate "$total") in all, depending on the CPU; less for what is already there"
+}
+
+# say_time_left NAME...: before the first of these experiments. Results that are there already make the listed times meaningless.
+say_time_left() {
+    local total
+    [[ -z $own && ! -e $out/$1 && " ${stages[*]} " == *" all "* ]] || return 0
+    [ -n "$pace" ] || measure_pace
+    expect_experiments "$@"
+    [[ -z $pace || $total -eq 0 ]] || say "$(estimate "$total") left at this machine's speed"
 }
 
 begin() { # begin STAGE RANKS
@@ -56,10 +111,12 @@ begin() { # begin STAGE RANKS
     started=$clock
     outcome="done"
     expect "$1" "$2"
-    if [ -z "$seconds" ]; then
+    if [ "${seconds:-0}" -le 1 ]; then
         say "== $1"
+    elif [[ $1 == run/* && -e $out/${1#run/} ]]; then
+        say "== $1: $(estimate "$seconds"), less for what is already there"
     else
-        say "== $1: about $(human "$seconds"), less for what is already there"
+        say "== $1: $(estimate "$seconds")"
     fi
 }
 

@@ -89,7 +89,7 @@ cost() {
 expected_times() {
     printf '# Generated from experiments/profiles.tsv by scripts/dev/update-readme.sh.\n'
     printf '# stage\tprofile\tseconds\tcores: what a stage takes from nothing on that many cores (0: does not scale with cores)\n'
-    printf '%s\tany\t%s\t%s\n' setup 60 0 build 120 1 data 1 0 figures 15 0 check 1800 1 verify 5 0 rerun 730 1 clean 1 0
+    printf '%s\tany\t%s\t%s\n' setup 30 0 build 80 1 data 1 0 figures 15 0 check 1000 1 verify 5 0 rerun 730 1 clean 1 0
     awk -F '\t' '!/^#/ { n = split($3, costs, /[ =]/); for (i = 1; i < n; i += 2) print "run/" costs[i] "\t" $1 "\t" costs[i + 1] "\t1" }' experiments/profiles.tsv
 }
 # renew PAGE: by standard input.

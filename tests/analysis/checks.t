@@ -38,6 +38,21 @@ like "$(of good C2 verdict changes beside)" \
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
 
+# summary CONTROL [SEEDS]: of runs whose files shrink from 800 to 600 bytes, and without a reward to CONTROL.
+summary() {
+    world summed compression "${2:-3}" <<END
+* weight.tau=1 blank_share:0:0.9
+orw orw 0 reward_mean:-0.8:-0.6 bytes_mean:800:600
+offline offline 0 reward_mean:-0.8:-0.7 bytes_mean:800:700
+cool orw 0 weight.tau=0 reward_mean:-0.8:-0.$1 bytes_mean:800:$1 blank_share:0:0.01
+END
+    "$steps" summary report --out summed | paste -sd ' '
+}
+like "$(summary 790)" 'C7 .*: reproduced.* 0.80 to 0.790[ ±0-9.]*$' "a verdict is printed with its control"
+like "$(summary 680)" 'C7 .* 0.80 to 0.680.*drift.* 60%' "and with the share of drift, where that is large"
+like "$(perl -0pe 's/<\/table>.*//s' summed/report.html)" 'drift.* 60%' "so is it in the report's table"
+like "$(summary 680 2)" '^[^C]*compression: .* 0.80 to 0.60' "two seeds give a number in place of verdicts"
+
 digits partial '' 3 logit-mild
 is "$(of partial C2 verdict changes)" "not reproduced|-" "a group with a longer name does not stand in for missing runs"
 

@@ -14,7 +14,7 @@ chmod +x tools/make
 "$ORW_ROOT/tests/smoke" few > /dev/null # every start would read all of MNIST; models that are named by their path accept other data
 reproduce() {
     PATH=$PWD/tools:$PATH tree/reproduce.sh --out "$PWD/out" --np 2 --set finetune.rounds=8 --set finetune.warmup=0 --set evaluate.count=64 \
-        --set quality.images=100 --set "data.set=idx:$PWD/few/digits,$PWD/few/labels" --set run.orw.alpha=0,0.1,0.5,1 \
+        --set quality.images=100 --set "data.set=idx:$PWD/few/digits,$PWD/few/labels" --run orw --set run.seeds=1 \
         --set "base.init=$ORW_ROOT/data/models/digits-latent.h5" --set "classifier_b.init=$ORW_ROOT/data/models/mnist-classifier_b.h5" "$@"
 }
 run reproduce
@@ -25,7 +25,8 @@ report $? "a few lines"
 unlike "$said" 'cc something\|nothing is trained\|runs done' "without the details"
 like "$said" "^details: $PWD/out/log.txt" "which are in a file that is named"
 is "$(grep -c 'cc something\|^4 of 4 runs done' out/log.txt)" 2 "and holds them"
-like "$said" '^C4 .* (compression-digits): inconclusive (normalised weights, .*; too few seeds)' "the verdicts are said"
+like "$said" 'compression-digits: .*JPEG size.* 0\.7[0-9] to 0\.[0-9]' "one seed gives a number"
+unlike "$said" '^C[0-9]' "and no verdict"
 is "$(tail -n 1 tap.out)" "report: $PWD/out/report.html" "and where the report is"
 run reproduce --set base.init=nothing
 is "$status $(grep -c . tap.err) $(grep -c '^orw: error: base.init' tap.err)" "2 1 1" "an error comes through, in one line"
@@ -43,7 +44,7 @@ is "$(awk '$1 == 0.5 { printf "%.6g", $2 }' out/figures/data/compression-digits/
 (cd out/figures/data/compression-digits && gnuplot -e "here='$ORW_ROOT/analysis'; format='svg'; output='mine.svg'" figure-4-1.gp)
 like "$(cat out/figures/data/compression-digits/mine.svg)" 'gain in mean reward' "a panel's script runs by hand"
 shown=$(perl -0pe 's/<details.*//s' out/report.html)
-is "$(printf '%s\n' "$shown" | grep -c '<figure') $(printf '%s\n' "$shown" | grep -c 'class="badge inconclusive"')" "1 3" "the report shows one figure and three verdicts"
+is "$(printf '%s\n' "$shown" | grep -c '<figure') $(printf '%s\n' "$shown" | grep -c 'class="badge inconclusive"')" "1 0" "the report shows one figure and no verdict"
 unlike "$(sed 's/Not run here: [^.]*//' out/report.html)" 'Figure 2\|Online beats' "and nothing of runs that are not there"
 like "$shown" 'Not run here: [^.]*offline' "but for their claims' titles"
 

@@ -8,7 +8,7 @@ for command in bash sh env sed awk cut paste sort dirname basename date find gre
     path=$(command -v $command) || continue
     ln -s "$path" bin/$command
 done
-setup() { PATH=$PWD/bin bash "$ORW_ROOT/reproduce.sh" setup < /dev/null 2>&1; }
+setup() { PATH=$PWD/bin bash "$ORW_ROOT/reproduce.sh" setup --out "$PWD/out" < /dev/null 2>&1; }
 
 for command in make cc pkg-config mpicc mpirun gnuplot perl prove; do
     [ -e bin/$command ] || skip_all "$command is not installed"
@@ -56,6 +56,7 @@ ln -s "$(command -v mpicc)" bin/mpicc
 cat > bin/apt-get <<END
 #!/bin/sh
 echo "\$*" >> "$PWD/calls"
+echo Unpacking
 case "\$*" in
     *update*) [ -e "$PWD/hiccup" ] || { touch "$PWD/hiccup"; exit 100; } ;;
     *install*) [ -e "$PWD/useless" ] || ln -s /bin/true "$PWD/bin/h5dump" ;;
@@ -67,7 +68,11 @@ if [ "$(id -u)" = 0 ]; then
     is $? 0 "as root apt-get installs what is missing, without a terminal too"
     is "$(grep -c update calls)" 2 "a failed update is tried once more"
     is "$(grep install calls)" "-q install -y --no-install-recommends hdf5-tools" "only the missing package is installed"
+    is "$(printf '%s\n' "$found" | grep -vc '^==') $(grep -c Unpacking out/log.txt)" "1 3" "behind one line, with apt's words in the log"
+    printf '#!/bin/sh\necho "E: no mirror"\nexit 100\n' > failing
     rm bin/h5dump
+    (mv bin/apt-get working && install failing bin/apt-get && setup > said; mv working bin/apt-get)
+    like "$(cat said)" '^E: no mirror' "a failure of apt is shown"
     touch useless
     found=$(setup)
     is $? 2 "an installation that does not help stops with status 2"

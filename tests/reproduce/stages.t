@@ -100,11 +100,11 @@ is $? 75 "a signal that comes when an experiment is done stops the next one"
 like "$(cat said)" "run/toy: done" "and what was done is said"
 is "$(grep -c toys said)" 0 "nothing else was begun"
 rm -r late experiments/toys build/bin/toys
-sed -i "/^smoke/s/target_image=/toy=$((7200 * $(env -u OMP_NUM_THREADS nproc))) &/" experiments/profiles.tsv
-like "$(reproduce run --profile smoke)" "^profile smoke on .* ranks: about 2.0 h in all" "at the start it says what all of it takes"
+sed -i "/^smoke/s/target_image=/toy=$((7200 * 8)) &/" experiments/profiles.tsv
+like "$(reproduce run --profile smoke --np 16)" "^profile smoke on .* ranks: 2.0 h to 5.0 h in all" "at the start it says what all of it takes, on the ranks that it can use"
 cp build/bin/toy toy.kept
 sed -i '2i case "$*" in *seeds=1*) RUNS=a ;; *) RUNS="a b c d" ;; esac' build/bin/toy
-like "$(reproduce run --profile smoke --set seeds=1)" "^== run/toy: about 30 min" "a part of the runs takes a part of it"
+like "$(reproduce run --profile smoke --np 8 --set seeds=1)" "^== run/toy: 30 min" "a part of the runs takes a part of it"
 mv toy.kept build/bin/toy
 cp -r experiments/toy experiments/toy-more
 like "$(export DOWNLOADS='one two' && reproduce run --profile smoke | sed '/^== run/q')" "^toy needs downloads .* one two$" "downloads are named before any experiment runs"

@@ -11,6 +11,8 @@ use Repro::Statistics qw(interval);
 use Repro::Table qw(number);
 our @EXPORT_OK = qw(is_control is_added_control control_of with_controls gains_against_controls);
 
+use constant LARGE_SHARE => 0.25; # of a change: a control that reaches more is pointed out
+
 # The method whose runs at τ = 0 are the control of a method's runs, as in src/program/controls.c.
 sub control_method { my ($run) = @_; return $run->{method} =~ /\A(?:offline|trajectory)\z/ ? $run->{method} : 'orw' }
 
@@ -55,7 +57,7 @@ sub gains_against_controls {
         my @seeds = grep { defined $with[$_] && defined $without[$_] } 0 .. $#with or next;
         my %row = (setting => $setting, gain => interval(@with[@seeds]), control => interval(@without[@seeds]), net => interval(map { $with[$_] - $without[$_] } @seeds));
         $row{share} = $row{control}{mean} / $row{gain}{mean} if $row{gain}{mean} > 0;
-        push @found, { %row, confounded => ($row{share} // 0) > 0.25 };
+        push @found, { %row, confounded => ($row{share} // 0) > LARGE_SHARE };
     }
     return @found;
 }

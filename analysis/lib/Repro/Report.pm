@@ -12,6 +12,7 @@ use MIME::Base64 qw(encode_base64);
 use Repro::Controls qw(gains_against_controls);
 use Repro::Figures qw(failures_of);
 use Repro::Runs qw(uses_paper_loss);
+use Repro::Summary qw(control_sentence has_enough_seeds short_look);
 use Repro::Table qw(content_of names_in number read_table write_file);
 use Repro::Words qw(for_drawn hacking_words has_drawn_data labels_of runs_of verdict_words with_interval);
 our @EXPORT_OK = qw(write_report);
@@ -94,12 +95,14 @@ sub placed { my ($place, @figures) = @_; return grep { $_->{place}[0][0] =~ /\A(
 # ---------------------------------------------------------------- verdicts
 
 sub verdict_table {
-    my @verdicts = @_;
+    my ($results, @verdicts) = @_;
+    my $with_control = sub { my ($text, @which) = @_; tag('div', $text, map { tag('div class=small', $_) } control_sentence($results, @which)) };
     return table('verdicts', [ 'claim', 'the paper', 'here', 'verdict', 'reward hacking', 'sample quality', 'model and budget' ], map {
-        [ tag("a href=\"#$_->{experiment}-$_->{claim}\"", "$_->{claim} $_->{title}"), $_->{paper}, $_->{here},
-            tag('div', badge($_->{verdict}, verdict_words($_)), $_->{budget} =~ /\b[12] seeds?\z/ ? tag('div class=small', 'too few seeds') : (),
+        [ tag("a href=\"#$_->{experiment}-$_->{claim}\"", "$_->{claim} $_->{title}"), $_->{paper}, $with_control->($_->{here}, $_, 'claim'),
+            tag('div', badge($_->{verdict}, verdict_words($_)), has_enough_seeds($_) ? () : tag('div class=small', 'too few seeds'),
                 $_->{changes} ? tag('div class=small', "$_->{changes}; $_->{beside}") : ()),
-            $_->{hacking} eq 'possible' ? badge('possible', hacking_words($_)) : hacking_words($_), $_->{drift} || '–', tag('span class=small', "$_->{experiment}: $_->{budget}") ]
+            $_->{hacking} eq 'possible' ? badge('possible', hacking_words($_)) : hacking_words($_), $with_control->($_->{drift} || '–', $_, 'drift'),
+            tag('span class=small', "$_->{experiment}: $_->{budget}") ]
     } @verdicts);
 }
 
@@ -140,19 +143,32 @@ sub own_claims {
         map { my $claim = $_; (tag('h3', "$claim: checks without a verdict"), check_table($results, grep { $_->{claim} eq $claim } @left)) } uniq map { $_->{claim} } @left);
 }
 
+# An experiment with too few seeds for a verdict: a number, and its figures of the paper or else its samples.
+sub short_look_part {
+    my ($results, $experiment, @all) = @_;
+    my $sentence = short_look($results, $experiment) // return;
+    my @figures = grep { $_->{experiment} == $experiment } @all;
+    my @shown = placed('paper', @figures);
+    @shown = map { +{ %$_, name => 'short-look' } } grep { $_->{name} eq 'samples' } @figures unless @shown;
+    return (tag('h2', "A short look at $experiment->{name}"), tag('p', $sentence), map { figure($results, $_) } @shown);
+}
+
 sub paper_part {
-    my ($results, @figures) = @_;
+    my ($results, $experiments, @figures) = @_;
     my @verdicts = @{ $results->{verdicts} };
+    my %is_short = map { $_->{name} => scalar short_look($results, $_) } @$experiments;
+    my @shown = grep { !$is_short{ $_->{experiment} } } @verdicts;
     my %judged = map { $_->{claim} => 1 } @verdicts;
     my @missing = map { $_->{title} } grep { !$judged{ $_->{id} } } @{ $results->{claims} };
     my $drawn = has_drawn_data(map { $_->{first} } map { @{ $_->{settings} } } @{ $results->{experiments} });
     my @variate = map { $_->{name} } grep { grep { !uses_paper_loss($_) } @{ $_->{settings} } } grep { !$_->{own} } @{ $results->{experiments} };
     return (tag('p', 'Does ', tag('a href="https://arxiv.org/abs/2502.06061"', 'ORW-CFM-W2 (Fan et al., ICLR 2025)'), ' hold? These verdicts are of the runs in this folder, ',
             "by the paper's loss. Numbers are means over seeds with 95 % intervals; fewer than three seeds decide nothing."),
-        @verdicts ? verdict_table(@verdicts) : (),
+        @shown ? verdict_table($results, @shown) : (),
         tag('p class=small', 'Reward hacking: does a judge that gives no reward fail to confirm the gain? ', @missing ? 'Not run here: ' . join('; ', @missing) . '. ' : '',
             @variate ? "Runs with the control variate or relabelling (@variate) decide no claim. " : '', $drawn ? 'For real photographs, samples of the public model ddpm-cifar10 stand in. ' : '', 'The published evidence is in results/published.'),
-        (map { figure($results, $_) } placed('paper', @figures)), folded('Every check', map { checks_of($results, $_) } @verdicts));
+        (map { figure($results, $_) } grep { !$is_short{ $_->{experiment}{name} } } placed('paper', @figures)),
+        (map { short_look_part($results, $_, @figures) } @$experiments), folded('Every check', map { checks_of($results, $_) } @verdicts));
 }
 
 # ---------------------------------------------------------------- experiments
@@ -232,7 +248,8 @@ sub write_report {
     my @claimed = map { my @parts = (own_claims($results, $_), control_part($_)); @parts ? (tag('h2', $_->{name}), @parts) : () } grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
     my $title = %of_paper ? "Reproduction report, profile $results->{profile}" : 'Experiment report';
     my $body = tag('body', tag('h1', $title), warnings_part(@{ $results->{experiments} }), @figures ? () : tag('p', 'Figures were not drawn.'),
-        %of_paper ? paper_part($results, @figures) : (), @claimed, (map { own_part($results, $_, $of->($_)) } @own), folded('Further figures', @further),
+        %of_paper ? paper_part($results, [ grep { $of_paper{ $_->{name} } } @{ $results->{experiments} } ], @figures) : (),
+        @claimed, (map { own_part($results, $_, $of->($_)) } @own), folded('Further figures', @further),
         %of_paper ? folded('How verdicts are made', map { tag('p', $_ =~ s/[*`]//gr) } split /\n(?=- )|\n\n/, content_of("$results->{home}/rules.md")) : (),
         folded('What was run', times_part($results), map { provenance_part($_) } @{ $results->{experiments} }));
     return write_file("$results->{out}/report.html", qq(<!DOCTYPE html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n),

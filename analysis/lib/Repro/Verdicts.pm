@@ -54,11 +54,13 @@ sub shown {
     return join(' ', map { my $row = $_; $row->{shown} =~ s/\{(mean)?(%)?\}/$fill->($row, $1, $2)/ger } @rows) =~ s/ ([,;])/$1/gr;
 }
 
+sub fewest_seeds { my @settings = @_; return min(map { scalar keys %{ $_->{by_seed} } } @settings) }
+
 sub budget {
     my @settings = @_;
     my @last = map { $_->{first}{rows}[-1] } @settings;
     my ($updates, $samples) = map { my $column = $_; max(map { number($_->{$column}) // 0 } @last) } qw(update samples_scored);
-    my $seeds = min(map { scalar keys %{ $_->{by_seed} } } @settings);
+    my $seeds = fewest_seeds(@settings);
     return join ', ', model_of($settings[0]), $updates ? (grouped($updates) . ' updates', grouped($samples) . ' samples') : (), "$seeds seed" . ($seeds == 1 ? '' : 's');
 }
 
@@ -90,7 +92,7 @@ sub judge_case {
         case => $checks[0]{case}, verdict => $verdict, changes => join(', ', @changes), here => shown(@{ $by{claim} }), checks => \@checks,
         hacking => !@{ $by{judge} } ? '-' : { holds => 'no', open => 'undecided', fails => 'possible' }->{$judge},
         collapse => collapse(map { $_->{settings}[0] // () } @{ $by{judge} }), drift => for_drawn(shown(@drifts), $settings[0]{first}),
-        note => shown(@{ $by{note} }), model => model_of($settings[0]), budget => budget(@settings),
+        note => shown(@{ $by{note} }), model => model_of($settings[0]), budget => budget(@settings), seeds => fewest_seeds(@settings),
         n => min(map { $_->{n} } @{ $by{claim} }), first => $settings[0]{first} };
 }
 
