@@ -15,6 +15,7 @@
 #   needs PROGRAM...                 the same unless all of them are installed
 #   has_python MODULE...             does python3 import them? That of scripts/dev/python.sh is put first on the PATH
 #   svg_only                         from here on gnuplot lacks cairo, which saves the time of PNG and PDF
+#   no_mpi_daemon                    programs without a launcher start faster; only for scripts that run one at a time
 #   done_testing                     at the end
 
 if [ -f tests/tap.sh ]; then # what a test writes would be taken for the source
@@ -114,6 +115,12 @@ exec "$(command -v gnuplot)" "\$@"
 END
     chmod +x tap.tools/gnuplot
     PATH=$PWD/tap.tools:$PATH
+}
+
+# Without its daemon Open MPI 4 gives all programs the same session folder, which each removes as it ends.
+no_mpi_daemon() {
+    mkdir -p "$ORW_TEST_TMP.mpi"
+    export OMPI_MCA_ess_singleton_isolated=1 OMPI_MCA_orte_tmpdir_base="$ORW_TEST_TMP.mpi"
 }
 
 done_testing() {

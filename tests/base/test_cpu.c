@@ -27,7 +27,8 @@ static const char *run(const char *environment, const char *mode) {
     char command[1024], self[512];
     ssize_t length = readlink("/proc/self/exe", self, sizeof self - 1);
     self[length > 0 ? length : 0] = '\0';
-    snprintf(command, sizeof command, "env -u ORW_KERNEL -u OMP_NUM_THREADS -u OPENBLAS_CORETYPE %s '%s' %s kept",
+    snprintf(command, sizeof command,
+             "env -u ORW_KERNEL -u OMP_NUM_THREADS -u OPENBLAS_NUM_THREADS -u OPENBLAS_CORETYPE %s '%s' %s kept",
              environment, self, mode);
     *line = '\0';
     FILE *pipe = popen(command, "r");

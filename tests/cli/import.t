@@ -1,6 +1,7 @@
 # import.t - safetensors in and out: bit for bit, metadata included, read back by Python's standard library alone; damaged and
 # contradictory files in one line each; an imported model draws samples and is a base model (base.init).
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 orw=$BUILD/bin/orw
 target=$BUILD/bin/target_image
 smoke=$("$ORW_ROOT/tests/smoke" smoke)

@@ -1,5 +1,6 @@
 # sample.t - orw sample and orw grid: files that others can read, the same for the same seed, and clean refusals.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 orw=$BUILD/bin/orw
 "$BUILD/tests/cli/test_fixture" . || { report 1 "the fixture's files"; done_testing; }
 

@@ -112,7 +112,7 @@ fi
 
 # While a job writes: every look succeeds, and the job ends with the bits that it has undisturbed.
 small="--set pretrain.updates=4 --set classifier_a.updates=4 --set classifier_b.updates=4 --set finetune.rounds=12 --set evaluate.every=6
-    --set sweep.orw=0 --set sweep.offline= --set sweep.seeds=1"
+    --set finetune.batch=8 --set evaluate.count=8 --set sweep.orw=0 --set sweep.offline= --set sweep.seeds=1"
 program="$BUILD/bin/target_image $("$ORW_ROOT/tests/smoke" smoke)"
 # shellcheck disable=SC2086
 $program --out quiet $small > quiet.log 2>&1 || { report 1 "a small run"; tail -n 3 quiet.log; done_testing; }

@@ -1,5 +1,6 @@
 # folder.t - anyone's own images: folders of pictures, NumPy's and HDF5 files, IDX; there and back, and what is refused.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 orw=$BUILD/bin/orw
 tab=$(printf '\t')
 unset ORW_DATA

@@ -1,5 +1,6 @@
 # classes.t - finetune on images of classes and captions: all of them are learnt, asked for, told, and none is taken for another.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 . "$ORW_ROOT/tests/experiments/driver.sh"
 program=$BUILD/bin/finetune
 orw=$BUILD/bin/orw

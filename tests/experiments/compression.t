@@ -1,6 +1,7 @@
 # The compression experiment on sprites, which need no download: bad input, what is measured, the same bits on two ranks, one base model for
 # the whole sweep.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 . "$ORW_ROOT/tests/experiments/driver.sh"
 
 driver compression data.set

@@ -1,11 +1,12 @@
 # finetune.t - the driver for anyone's images, rewards and models: what it runs on, what it measures, how it goes on, what it refuses.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 . "$ORW_ROOT/tests/experiments/driver.sh"
 program=$BUILD/bin/finetune
 orw=$BUILD/bin/orw
 config=$ORW_ROOT/experiments/finetune/smoke.conf
 tab=$(printf '\t')
-tiny="--set pretrain.updates=8 --set finetune.batch=8 --set evaluate.count=8 --set solver.steps=2 --set sweep.orw=0.5"
+tiny="--set pretrain.updates=8 --set pretrain.batch=8 --set finetune.batch=8 --set evaluate.count=8 --set solver.steps=2 --set sweep.orw=0.5"
 one() { # one OPTION...: a small run
     # shellcheck disable=SC2086
     "$program" "$config" $tiny "$@" > one.log 2>&1

@@ -2,6 +2,7 @@
 # latent.t - flows in latents from end to end: both kinds of autoencoder learn, results keep their bits on any ranks and after a kill, every
 # method runs, a policy decodes by itself, and what does not go together is refused before anything is written.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 needs h5diff
 program=$BUILD/bin/target_image orw=$BUILD/bin/orw
 pixels=$("$ORW_ROOT/tests/smoke" small)

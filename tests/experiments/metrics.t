@@ -1,5 +1,6 @@
 # metrics.t - metrics of the register, asked for by name in an experiment that measures some of the same by itself.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 program=$BUILD/bin/target_image
 config=$("$ORW_ROOT/tests/smoke" smoke fast)
 tiny='--set pretrain.updates=4 --set pretrain.batch=8 --set classifier_a.updates=4 --set classifier_b.updates=4 --set finetune.rounds=1
@@ -57,6 +58,7 @@ latent "$program" --out latent
 inside=$(column latent precision base | awk '{ print $1 * 1024 }')
 is "$(awk "BEGIN { print (($inside - 892) ^ 2 < 10) }")" 1 "precision: as another implementation has it ($inside)"
 if command -v mpirun > /dev/null; then
+    cp -r latent latent-two && rm -r latent-two/target_image/runs # the classifiers need not be evaluated again
     # shellcheck disable=SC2086
     latent $ORW_MPIRUN -n 2 "$program" --out latent-two
     is "$(column latent-two precision base)" "$(column latent precision base)" "and the same on two ranks"

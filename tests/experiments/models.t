@@ -1,6 +1,7 @@
 # models.t - base models that come with the source: made again bit for bit, found by their bare name, refused where they are missing,
 # damaged, or of other data; and taken into data/models by scripts/dev/publish-model.sh.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 
 orw=$BUILD/bin/orw
 program=$BUILD/bin/target_image

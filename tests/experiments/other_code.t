@@ -1,5 +1,6 @@
 # other_code.t - results that were made by other code, or on another machine, than is at work now: told, and refused by --strict.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 . "$ORW_ROOT/tests/experiments/places.sh"
 
 # ---- another instruction set

@@ -1,6 +1,7 @@
 # places.t - results of other settings: kept beside the new ones and found again wherever they lie; nothing is moved by a command that is
 # refused.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 . "$ORW_ROOT/tests/experiments/places.sh"
 
 # ---- there and back again

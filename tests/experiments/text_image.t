@@ -1,6 +1,7 @@
 # The smoke profile of the text-image experiment: the same bits on one and on two ranks, a second call does nothing; bad input is
 # refused in one line.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 
 program=$BUILD/bin/text_image
 config=$ORW_ROOT/experiments/text_image/smoke.conf

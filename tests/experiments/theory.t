@@ -1,5 +1,6 @@
 # The theory experiment: bad input, a run whose verdicts are printed and kept, on any number of ranks, and a check that fails.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 
 program=$BUILD/bin/theory
 config=$ORW_ROOT/experiments/theory/smoke.conf

@@ -2,6 +2,7 @@
 # typed.t - a run on a table with typed columns: the reward's pandas table is the exported file, and a model keeps its types.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 has_python pandas h5py xxhash || skip_all "no Python with pandas, h5py and xxhash: scripts/dev/python.sh makes one"
 orw=$BUILD/bin/orw
 awk 'BEGIN {

@@ -2,6 +2,7 @@
 # that the same keys make outside a group.
 # shellcheck shell=sh disable=SC1091,SC2154
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 orw=$BUILD/bin/orw
 small() { # small DRIVER: its smoke profile without runs, and shorter
     sed '/^\[run\]/,$d; s/^\(updates\|rounds\|steps\) = .*/\1 = 2/; s/^\(batch\|count\) = \(32\|64\)$/\1 = 8/' "$ORW_ROOT/experiments/$1/smoke.conf"

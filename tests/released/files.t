@@ -2,6 +2,7 @@
 # files.t - what each released format version has stored (N/files.tar.xz, by make.sh) is opened, gone on with and drawn.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 needs xz
 orw=$BUILD/bin/orw
 export ORW="$orw" # for the figures

@@ -2,6 +2,7 @@
 # relabel.t - finetune.minibatch, finetune.relabel and Muon together: one policy learns two prompts, with the same bits on two ranks and after a stop.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 needs python3
 orw=$BUILD/bin/orw
 encoder=$ORW_ROOT/tests/texts/fixtures/clip
