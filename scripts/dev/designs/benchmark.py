@@ -129,7 +129,7 @@ def main() -> None:
         if method != "optuna-gp" or calls <= args.gp_calls
     ]
     keys, numbers = ["problem", "calls", "method"], ["judge", "best", "reward", "diversity", "designs", "seconds"]
-    groups = pd.DataFrame(runs, columns=keys + numbers).groupby(keys)
+    groups = pd.DataFrame([run for run in runs if run], columns=keys + numbers).groupby(keys)
     summary = groups.mean()
     summary.insert(0, "seeds", groups["judge"].count())
     summary.insert(2, "interval", student.ppf(0.975, summary["seeds"] - 1) * groups["judge"].sem())
