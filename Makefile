@@ -1,6 +1,6 @@
 # orw - build, test, measure. `make` alone lists the targets.
 #   BUILD=DIR      where everything built goes (default build)
-#   CFLAGS_EXTRA   appended to the compiler flags (CI passes -Werror)
+#   CFLAGS_EXTRA   appended to the compiler flags (CI passes -Werror; -g lets a debugger show variables)
 #   SANITIZE=1     address and undefined-behaviour sanitizers
 #   SENTENCEPIECE=no  without that library, which the texts of SigLIP and T5 need (default: with it, where it links)
 #   FUZZER=1       the same and libFuzzer, of clang: what `make fuzz` builds
@@ -15,7 +15,9 @@ HDF5      = $(shell PKG='$(ASK_PKG)' CC='$(CC)' scripts/make/hdf5.sh $(1))
 HDF5_LIBS := $(call HDF5,--libs)
 BLAS     := $(shell $(ASK_PKG) --exists openblas 2>/dev/null && echo openblas || echo blas)
 CPPFLAGS := -Iinclude -I$(BUILD)/include -D_GNU_SOURCE $(shell $(ASK_PKG) --cflags $(MODULES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
-CFLAGS   := -std=gnu11 -O2 -g -fno-math-errno -fno-trapping-math -ffp-contract=off \
+# -g1 gives backtraces and profilers their line numbers, and compiles much faster than -g.
+OPTIMISE := -O2
+CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one.
 LDLIBS   := $(filter-out -lgslcblas,$(shell $(ASK_PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(HDF5_LIBS) -ldl -lpthread -lm
@@ -52,7 +54,8 @@ endif
 ISA_portable := 
 ISA_avx2     := -mavx2 -mfma
 ISA_avx512   := -mavx512f -mavx512dq -mavx512bw -mavx512vl -mavx2 -mfma -mprefer-vector-width=512
-OBJECTS   += $(foreach isa,$(ISAS),$(BUILD)/obj/src/tensor/kernels_$(isa).o)
+# They take longest, so a parallel build starts them early.
+OBJECTS   := $(foreach isa,$(ISAS),$(BUILD)/obj/src/tensor/kernels_$(isa).o) $(OBJECTS)
 
 # SentencePiece is optional. Its interface is C++: one small file, which the same compiler translates.
 PIECES_FLAGS := -x c++ -std=c++17 $(shell $(ASK_PKG) --cflags sentencepiece 2>/dev/null)
@@ -116,7 +119,7 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/flags
 $(BUILD)/obj/%.o: %.cc $(BUILD)/flags
 	@mkdir -p $(@D)
 	@echo "cc $<"
-	@$(CC) -Iinclude $(PIECES_FLAGS) -O2 -g -fPIC -Wall -Wextra $(filter -Werror,$(CFLAGS)) -MMD -MP -c -o $@ $<
+	@$(CC) -Iinclude $(PIECES_FLAGS) -O1 -g1 -fPIC -Wall -Wextra $(filter -Werror,$(CFLAGS)) -MMD -MP -c -o $@ $<
 $(BUILD)/include/orw_optional.h: FORCE
 	@mkdir -p $(@D)
 	@line='#define ORW_HAS_SENTENCEPIECE $(if $(filter yes,$(SENTENCEPIECE)),1,0)'; echo "$$line" | cmp -s - $@ || echo "$$line" > $@
@@ -129,6 +132,10 @@ $(BUILD)/obj/src/encoder/text/pieces_absent.o: $(BUILD)/include/orw_optional.h
 
 # Loops over all parameters or all pixels of a batch: in vectors they make the same bits in less than half the time.
 $(patsubst %,$(BUILD)/obj/src/%.o,fit/optimiser data/dataset metric/metric): private CFLAGS += $(KERNEL_OPTIMISE)
+
+# This code spends its time in the functions that it calls, and compiles faster with -O1. `orw bench` has timed loops of its own.
+$(foreach prefix,src/base/config src/store/ src/reader/ src/program/ src/cli/ experiments/text_image/ tests/,$(BUILD)/obj/$(prefix)%.o): private OPTIMISE := -O1
+$(BUILD)/obj/src/cli/bench/%.o: private OPTIMISE := -O2
 
 define isa_rule
 $(BUILD)/obj/src/tensor/kernels_$(1).o: $(KERNELS) $(BUILD)/flags
