@@ -47,7 +47,7 @@ probe_speed() {
 }
 
 measure_pace() {
-    local start listed_tenths=8
+    local start listed_tenths=7
     read_clock
     start=$clock
     attend TERM probe_speed || return 0
