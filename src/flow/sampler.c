@@ -3,6 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/local.h"
+#include "orw/private/fold.h"
 #include "solver.h"
 
 /* The same steps as orw_solve, to the last bit, each of them kept. */
@@ -32,7 +34,10 @@ static orw_status draw_ode(const orw_sampler *self, const orw_field *policy, orw
     if (!rollout->capacity) return orw_solve(policy, tape, solver, rollout->count, rollout->x, conditions, evaluations);
     if (solver->kind == ORW_ADAPTIVE || solver->steps > rollout->capacity)
         return orw_error(ORW_ERR_INPUT, "solver.kind: adaptive steps cannot be kept, expected one with equal steps");
-    ORW_CALL(orw_flow_open(policy, tape, rollout->count, conditions, solver->guidance, &flow));
+    ORW_LOCAL(orw_free) orw_network *folded = NULL;
+    ORW_CALL(orw_network_fold(policy->network, policy->values, tape, &folded));
+    const orw_field fixed = {folded ? folded : policy->network, policy->values};
+    ORW_CALL(orw_flow_open(&fixed, tape, rollout->count, conditions, solver->guidance, &flow));
     orw_status status = follow_ode(&flow, solver, rollout);
     if (evaluations) *evaluations += flow.evaluations;
     orw_flow_close(&flow);

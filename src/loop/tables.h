@@ -46,7 +46,7 @@
     _(sample, "s", "drawing x1, since this process began", phase[ORW_PHASE_SAMPLE])                                    \
     _(score, "s", "scoring and weighing", phase[ORW_PHASE_SCORE])                                                      \
     _(gradient, "s", "forward, backward, optimiser", phase[ORW_PHASE_GRADIENT])                                        \
-    _(reduce, "s", "summing gradients over ranks, waiting included", phase[ORW_PHASE_REDUCE])                          \
+    _(reduce, "s", "exchanging gradients and weights, waiting included", phase[ORW_PHASE_REDUCE])                      \
     _(evaluate, "s", "evaluation, and the spread of the samples", phase[ORW_PHASE_EVALUATE])                           \
     _(write, "s", "metrics, samples, checkpoints", phase[ORW_PHASE_WRITE])                                             \
     _(total, "s", "wall time", orw_seconds() - state->began)

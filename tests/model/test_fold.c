@@ -26,11 +26,20 @@ static void check_folded(orw_tape *tape, const char *shape) {
     ok(same, "it has the same velocities");
     ok(run(folded, tape, values, 1, x + D, t + 1, NULL, alone) && memcmp(alone, v + D, (size_t)D * sizeof *v) == 0,
        "a sample has the same bits alone");
-    orw_solver solver;
+    orw_solver solver = {0};
+    memcpy(v, x, sizeof v);
     ok(orw_solver_parse("euler", 1, &solver) == ORW_OK &&
            orw_solve(&(orw_field){network, values}, tape, &solver, B, x, NULL, NULL) == ORW_OK &&
            orw_tape_operations(tape) < 0.8 * operations,
        "a solver's pass takes fewer operations");
+    const orw_sampler sampler = orw_sampler_ode(&solver);
+    orw_rollout rollout;
+    if (orw_rollout_create(B, (size_t)D, 1, &rollout) != ORW_OK) abort();
+    rollout.x = v;
+    ok(sampler.draw(&sampler, &(orw_field){network, values}, tape, NULL, NULL, &rollout, NULL) == ORW_OK &&
+           memcmp(v, x, (size_t)(B * D) * sizeof *v) == 0,
+       "keeping the steps changes no bit");
+    orw_rollout_clear(&rollout);
 }
 
 static void check_unfolded(orw_tape *tape, const char *description, orw_type precision) {
