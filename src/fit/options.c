@@ -104,7 +104,7 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.call_limit", ORW_INT, "calls", "0", 0, 1e9, NULL,
      "without finetune.calls: end a run before finetune.rounds if another round would score more samples than this, "
-     "counting evaluations and what restarts have repeated. The run then counts as complete. 0: no limit",
+     "counting evaluations and what restarts have repeated. --extend with a larger limit continues it. 0: no limit",
      ORW_INCIDENTAL},
     {"finetune.replay", ORW_INT, "designs", "0", 0, 1e7, NULL,
      "on a budget: updates draw finetune.minibatch designs, any number, from all that were scored, with weights "

@@ -1,6 +1,7 @@
 /* budget.c - the keys of a run on a budget of reward calls. */
 #include <limits.h>
 #include <math.h>
+#include <string.h>
 
 #include "orw/private/score_cache.h"
 #include "search.h"
@@ -24,12 +25,21 @@ int orw_evaluation_interval(const orw_config *config) {
     return orw_budget_calls(config) ? INT_MAX : orw_config_int(config, "evaluate.every");
 }
 
+uint64_t orw_budget_account(const orw_place *place) {
+    const char *name = orw_place_name(place), *identity = place->identity;
+    const char *budget = strstr(identity, "\nfinetune.calls = "),
+               *rest = budget ? strchrnul(budget + 1, '\n') : identity;
+    const uint64_t start =
+        orw_digest(identity, budget ? (size_t)(budget - identity) : 0, orw_digest(name, strlen(name), 0));
+    return orw_digest(rest, strlen(rest), start);
+}
+
 int orw_lost_calls(const orw_finetune_setup *setup) {
     const orw_score_cache *cache = orw_score_cache_of(setup->place->config);
     int most = 0;
     for (int p = 0; cache && p < setup->rewards->count; p++) {
         const uint64_t key = orw_score_cache_part_key(cache, setup->rewards, p);
-        most = (int)fmax(most, orw_score_cache_lost(cache, key, orw_place_name(setup->place)));
+        most = (int)fmax(most, orw_score_cache_lost(cache, key, orw_budget_account(setup->place)));
     }
     return most;
 }

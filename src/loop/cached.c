@@ -2,8 +2,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "finetune.h"
 #include "orw/private/score_cache.h"
+#include "search.h"
 
 typedef struct scoring {
     const orw_sample_set *set;
@@ -57,7 +57,7 @@ orw_status orw_score_cached(const orw_sample_set *set, float *part) {
     scoring self = {set, orw_score_cache_of(place->config), orw_image_size(set->setup),
                     orw_ledger_row(set, ORW_ROW_SCORED + batch->parts)};
     const bool shared = set->purpose == ORW_PURPOSE_EVALUATE && batch->round == 0; /* the base model's samples */
-    orw_score_cache_charge_to(self.cache, shared ? NULL : orw_place_name(place));
+    orw_score_cache_charge_to(self.cache, shared ? 0 : orw_budget_account(place));
     ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
                                                  .plan = &batch->plan,
                                                  .piece = 1,

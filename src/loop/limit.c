@@ -70,14 +70,16 @@ orw_status orw_limit_start(orw_finetune_state *state) {
     return state->round > 0 && state->sums.updates == 0 ? orw_limit_plan(state) : ORW_OK;
 }
 
-/* A step that a signal stops keeps its scores, and is charged when it resumes. */
+/* A step that a signal stops keeps its scores, and is charged when it resumes. One whose reward fails is charged for
+ * the samples that the reward got. */
 orw_status orw_limit_charge(orw_finetune_state *state, int calls, orw_status (*step)(orw_finetune_state *)) {
     long before;
     if (!limit_of(state)) return step(state);
     ORW_CALL(read_count(state, &before));
     ORW_CALL(write_count(state, before + calls));
     const orw_status status = step(state);
-    if (status == ORW_STOPPED) ORW_CALL(write_count(state, before));
+    const int refund = status == ORW_STOPPED ? calls : MIN(calls, state->pace.unsent);
+    if (refund > 0) ORW_CALL(write_count(state, before + calls - refund));
     return status;
 }
 
@@ -89,9 +91,13 @@ orw_status orw_limit_plan(orw_finetune_state *state) {
     const long evaluations = 1 + (state->round % schedule.evaluate_every == 0 && !evaluated);
     ORW_CALL(read_count(state, &calls));
     if (calls + schedule.batch + evaluations * schedule.evaluate_count <= limit_of(state)) return ORW_OK;
-    orw_log("%s: ends after %lld of %d rounds, because another would exceed %ld reward calls (finetune.call_limit)",
-            state->setup->place->directory, (long long)state->round, state->rounds, limit_of(state));
+    const long needed = calls + TRIAL + schedule.batch + 2L * schedule.evaluate_count;
+    orw_log("%s: ends after %lld of %d rounds, because another would exceed %ld reward calls (finetune.call_limit); "
+            "continuing needs at least %ld",
+            state->setup->place->directory, (long long)state->round, state->rounds, limit_of(state), needed);
     state->rounds = (int)state->round;
     state->evaluation->rows -= evaluated; /* only the last evaluation writes its samples */
-    return ORW_OK;
+    state->work.keep = true;
+    return orw_comm_agree(state->comm,
+                          orw_dictionary_set(state->work.about, "continues_with", "finetune.call_limit = %ld", needed));
 }

@@ -17,6 +17,7 @@ typedef struct orw_pace {
     double saved,
         reported; /* when, by orw_seconds: the last checkpoint; the last line of progress, or the start of the stage */
     bool rewards_checked; /* some samples were scored twice (pieces.c) */
+    int unsent;           /* after a reward has failed: the samples of its batch that it never got */
 } orw_pace;
 orw_pace orw_pace_of(const orw_place *place); /* without `save` */
 void orw_pace_begin(orw_pace *pace, const char *stage, int64_t round);

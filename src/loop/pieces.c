@@ -18,6 +18,7 @@ typedef struct scoring {
     int start;      /* from this one on */
     float *one;     /* of one call: scores, */
     float *copies;  /* and under several prompts its sample so many times */
+    int sent;       /* samples that this rank has given to the rewards */
 } scoring;
 
 static int piece_of(const orw_finetune_setup *setup, int part) {
@@ -49,10 +50,11 @@ static orw_status call_reward(const scoring *self, int part, const orw_scored *s
 }
 
 static orw_status score_piece(void *context, int first, int count) {
-    const scoring *self = context;
+    scoring *self = context;
     const orw_sample_set *set = self->set;
     const orw_scored samples = samples_of(self, first, count);
     const int parts = set->batch->parts;
+    self->sent += count;
     for (int p = 0; p < parts; p++) {
         if (piece_of(set->setup, p) != self->asked) continue;
         ORW_CALL(call_reward(self, p, &samples));
@@ -140,6 +142,24 @@ static orw_status check_parts(void *context, int unused) {
 
 /* ---------------------------------------------------------------- a batch --------------------------------------- */
 
+/* Collective. Later parts get samples that the first has scored already. */
+static orw_status run_scoring(scoring *self, int first, int piece) {
+    const orw_sample_set *set = self->set;
+    const int left = set->batch->plan.batch - orw_samples_done(set, ORW_ROW_SCORED + first);
+    const orw_status status = orw_pace_run(set->pace, &(orw_task){.name = "scoring",
+                                                                  .plan = &set->batch->plan,
+                                                                  .piece = piece,
+                                                                  .schedule = self->schedule,
+                                                                  .done = orw_ledger_row(set, ORW_ROW_SCORED + first),
+                                                                  .work = score_piece,
+                                                                  .context = self});
+    if (status == ORW_OK || status == ORW_STOPPED || first > 0) return status;
+    if (orw_comm_size(set->pace->comm) > 1)
+        ORW_MPI(MPI_Allreduce(MPI_IN_PLACE, &self->sent, 1, MPI_INT, MPI_SUM, orw_comm_mpi(set->pace->comm)));
+    set->pace->unsent = left - self->sent;
+    return status;
+}
+
 /* Part `first`, and the later ones that ask for the same pieces. */
 static orw_status score_parts(const orw_sample_set *set, int first, bool check) {
     const orw_finetune_setup *setup = set->setup;
@@ -160,13 +180,7 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
         comm, one && copies ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", batch->plan.batch)));
     self.x = orw_decodes_locally(setup) ? set->images : orw_pool_rows(set->decoded ? set->decoded : set->x1);
     self.start = orw_decodes_locally(setup) ? batch->start : 0;
-    ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
-                                                 .plan = &batch->plan,
-                                                 .piece = wanted,
-                                                 .schedule = self.schedule,
-                                                 .done = orw_ledger_row(set, ORW_ROW_SCORED + first),
-                                                 .work = score_piece,
-                                                 .context = &self}));
+    ORW_CALL(run_scoring(&self, first, wanted));
     if (!check) return ORW_OK;
     ORW_CALL(orw_merge(comm, score_count(set), scores_of(set)));
     return orw_deal(comm, 1, check_parts, &self); /* rank 0 works and the others sleep */

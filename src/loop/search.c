@@ -187,8 +187,9 @@ orw_status orw_search_check_failures(orw_finetune_state *state) {
     ORW_CALL(orw_search_write(state, true));
     return orw_error(ORW_ERR_INPUT,
                      "the reward has failed %d times in a row, expected some scores; the same command continues with "
-                     "the remaining calls, and %s/best.csv has the results so far",
-                     failures, state->setup->place->directory);
+                     "the %s, and %s/best.csv has the results so far",
+                     failures, state->round < state->rounds ? "remaining calls" : "last evaluation only",
+                     state->setup->place->directory);
 }
 
 orw_status orw_search_finish(orw_finetune_state *state) {

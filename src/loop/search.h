@@ -26,6 +26,8 @@ orw_status orw_budget_check(const orw_config *config, const orw_method *method);
 /* finetune.rounds and evaluate.every, or what a budget puts in their place. Its rounds are an estimate. */
 int orw_planned_rounds(const orw_config *config);
 int orw_evaluation_interval(const orw_config *config);
+/* What lost calls are charged to: a digest of the run's name and identity, without the budget, which may be raised. */
+uint64_t orw_budget_account(const orw_place *place);
 int orw_lost_calls(const orw_finetune_setup *setup); /* that were interrupted; 0 without a budget */
 /* Of the policy. Up to half of evaluate.count pays for lost calls, so that a few of them do not change the rounds. */
 int orw_evaluation_count(const orw_finetune_setup *setup);

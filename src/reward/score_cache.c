@@ -109,12 +109,12 @@ static orw_status add_lost(orw_score_cache *self, uint64_t account) {
     return account ? insert(&self->lost, (entry){account, lost_by(self, account) + 1}) : ORW_OK;
 }
 
-void orw_score_cache_charge_to(orw_score_cache *cache, const char *run) {
-    cache->run = add_text(0, run);
+void orw_score_cache_charge_to(orw_score_cache *cache, uint64_t run) {
+    cache->run = run;
 }
 
-int orw_score_cache_lost(const orw_score_cache *cache, uint64_t key, const char *run) {
-    return (int)(lost_by(cache, key) + lost_by(cache, key ^ add_text(0, run)));
+int orw_score_cache_lost(const orw_score_cache *cache, uint64_t key, uint64_t run) {
+    return (int)(lost_by(cache, key) + lost_by(cache, key ^ run));
 }
 
 /* ---------------------------------------------------------------- files ----------------------------------------- */

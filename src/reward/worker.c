@@ -224,12 +224,13 @@ static orw_status ask(orw_worker *me, const orw_scored *samples, float *reward, 
     }
     if (!me->tolerant || (status != ORW_OK && *why == ORW_CHILD_BROKEN)) return status;
     /* It may have ended for a leak of earlier samples, which differ from rank to rank; or it has outlived such a
-     * signal, but not the simulator that it was waiting for. A budget does not pay twice for every crash. */
-    const bool ended = status != ORW_OK && *why == ORW_CHILD_ENDED && !orw_score_cache_of(me->host->config);
+     * signal, but not the simulator that it was waiting for. */
+    const bool ended = status != ORW_OK && *why == ORW_CHILD_ENDED;
     const bool hit = signalled != orw_signals_asked();
     if (!(ended && worn) && !hit) return status;
     if (hit || *why != ORW_CHILD_RAISED) orw_child_end(&me->child);
-    return ask_again(me, samples, reward, why);
+    /* A budget is not charged for a crash's second call, or the rounds would depend on the number of ranks. */
+    return (hit ? ask_again : ask_once)(me, samples, reward, why);
 }
 
 static orw_scored part_of(const orw_reward_host *host, const orw_scored *samples, int first, int count) {

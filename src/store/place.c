@@ -73,8 +73,19 @@ static bool is_same(const orw_place *place, const char *identity) {
 typedef struct finding {
     orw_place_state state;
     bool foreign;     /* what is complete there is another identity's */
+    bool continues;   /* a limit ended it early, and --extend has raised that limit */
     char sources[65]; /* of what is complete and ours, where it was made by other code than ours; else "" */
 } finding;
+
+/* `needed`: "KEY = N", the least limit at which a result that ended early can continue, or NULL. A limit of 0 is none.
+ */
+static bool is_limit_raised(const orw_place *place, const char *needed) {
+    char key[64];
+    int least;
+    if (!needed || sscanf(needed, "%63s = %10d", key, &least) != 2 || !orw_config_has(place->config, key)) return false;
+    const int limit = atoi(orw_config_raw(place->config, key));
+    return limit == 0 || limit >= least;
+}
 
 /* Is it what the place asks for, and by whose code? One that does not say is older than the digest, so by other code,
  * too. One that cannot be read is refused: it may have cost days. */
@@ -87,6 +98,7 @@ static orw_status look_at_result(const orw_place *place, const char *path, findi
     what->foreign = !identity || !is_same(place, identity);
     if (what->foreign) return ORW_OK;
     what->state = ORW_PLACE_COMPLETE;
+    what->continues = place->extend && is_limit_raised(place, orw_dictionary_get(found, "continues_with"));
     if (!theirs) theirs = "unknown";
     if (ours && strcmp(ours, theirs) != 0) snprintf(what->sources, sizeof what->sources, "%s", theirs);
     return ORW_OK;
@@ -336,7 +348,8 @@ typedef struct decision {
 static orw_status decide(const orw_place *place, const char *final, decision *made) {
     *made = (decision){.next = 1};
     ORW_CALL(look(place, final, &made->there));
-    if (made->there.state == ORW_PLACE_COMPLETE) return ORW_OK;
+    if (made->there.continues) made->there.state = ORW_PLACE_INTERRUPTED;
+    if (made->there.continues || made->there.state == ORW_PLACE_COMPLETE) return ORW_OK;
     int most;
     const orw_place_state aside = search_aside(place, final, made->from, &most);
     /* Loading will say what cannot be read. What goes on there while the same, of the same parents, lies complete
@@ -357,14 +370,24 @@ static bool was_extending(const orw_place *place, const decision *made) {
            path_aside(place, made->next - 1, aside) == ORW_OK && check_extension(&other) == ORW_OK;
 }
 
+/* Makes an interrupted result of one that ended early. It stays in its folder, since its identity is the same. */
+static orw_status reopen(const orw_place *place, const char *final, finding *now) {
+    ORW_CALL(share_file(IN(place, state_name), IN(place, generations[0])));
+    if (rename(IN(place, final), ORW_FORMAT("%s/earlier-%s", place->directory, final)) != 0)
+        return orw_error(ORW_ERR_SYSTEM, "%s: cannot be renamed: %s", IN(place, final), strerror(errno));
+    return look(place, final, now);
+}
+
 static orw_status prepare(const orw_place *place, const char *final, finding *now) {
     decision made;
     ORW_CALL(decide(place, final, &made));
     *now = made.there;
     if (*made.from) {
         ORW_CALL(bring_back(place, final, made.from, made.next));
-        return look(place, final, now);
+        ORW_CALL(look(place, final, now));
     }
+    if (now->continues) return reopen(place, final, now);
+    if (*made.from) return ORW_OK;
     const bool cut_short = was_extending(place, &made), extends = made.there.foreign && place->extend;
     if (extends) ORW_CALL(check_extension(place));
     if (made.there.foreign) ORW_CALL(move_aside(place, final, made.next));

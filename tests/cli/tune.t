@@ -5,7 +5,7 @@ has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes 
 ln -s "$BUILD" build
 ln -s "$ORW_ROOT/examples" examples
 orw=$BUILD/bin/orw
-small='--set finetune.batch=32 --set finetune.minibatch=16 --set evaluate.count=32 --set solver.steps=2 --set finetune.final_share=1'
+small='--set parallel.shards=4 --set finetune.batch=32 --set finetune.minibatch=16 --set evaluate.count=32 --set solver.steps=2 --set finetune.final_share=1'
 readme() { sh -c "$(grep "^build/bin/orw tune $1" "$ORW_ROOT/README.md") $2"; }
 policy() { "$orw" info "$1" | grep 'parameters@xxh64' || echo "none in $1"; }
 summary() { sed -n "s/^$1  *//p" tap.out; }
@@ -18,6 +18,8 @@ def reward(images):
     if os.path.exists("kill") and len(open("calls").readlines()) > 600:
         os.remove("kill")
         os.kill(os.getppid(), 9)
+    if os.path.exists("raise") and len(open("calls").readlines()) > 4:
+        raise ValueError("no licence")
     return ink
 END
 
@@ -25,7 +27,7 @@ run readme digits-latent "$small --minimise --calls 530 --jobs 2"
 is "$status" 0 "a model and a Python file" || tap_show stderr "$err"
 for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/mine/$file" "$file is at the top"; done
 if command -v gnuplot > /dev/null; then exists results/mine/report.html "and the report"; fi
-is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 514" "every call is counted, and another round would exceed the budget"
+is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 482" "every call is counted, and another round would exceed the budget"
 sed -n 3,34p calls > before
 tail -n 32 calls > after
 mean() { awk '{ sum += $1 } END { printf "%.4g", sum / NR }' "$1"; }
@@ -39,22 +41,38 @@ is "$status" 0 "and --minimise has lowered the reward"
 mkdir broken
 ln -s /bin/false broken/bash
 PATH=$PWD/broken:$PATH
-mv calls first.calls
-run "$orw" run results/mine/tune.conf --out again
-is "$(policy again/tune/runs/orw-alpha0.1-seed1/policy.h5)" "$(policy results/mine/policy.h5)" "orw run on one rank makes the same model of tune.conf"
-mv first.calls calls
 fails 'calls.*at least 588' "too few calls to continue" readme digits-latent "$small --minimise --calls 560"
 touch kill
 run readme digits-latent "$small --minimise --calls 700 --jobs 1"
 like "$err" 'at round 12' "a larger budget continues the run"
 run readme digits-latent "$small --minimise --calls 700 --jobs 1"
-is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 678" "the budget covers the earlier evaluation and a round that a kill has wasted"
+is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 638" "the budget covers the earlier evaluation and a round that a kill has wasted"
 is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
+
+folder=tune/runs/orw-alpha0.1-seed1
+extend() { "$@" run results/mine/tune.conf --out results/mine --extend --set "finetune.call_limit=$limit"; }
+limit=755
+run extend "$orw"
+is "$status $(cat "results/mine/$folder/calls.txt")" "0 688" "a run that ended early stays complete if no round fits"
+limit=10000
+run "$orw" run results/mine/tune.conf --out results/mine --extend --set finetune.call_limit=756 --plan
+unlike "$status $(tail -n 1 tap.out)" '^[^0]|complete' "with room for a round, the plan has a job for it"
+rm calls
+touch raise
+# shellcheck disable=SC2086
+run extend $ORW_MPIRUN -n 2 "$orw"
+rm raise
+like "$status $err" 'error: .*no licence' "a larger limit continues it, until the reward raises"
+# A start is charged 4 calls for its trial, which makes 2.
+is "$(cat "results/mine/$folder/calls.txt") $(($(wc -l < calls) < 32))" "$((688 + 2 + $(wc -l < calls))) 1" "which costs only the samples that it got"
+run extend "$orw"
+run "$orw" run results/mine/tune.conf --out again
+is "$(policy "results/mine/$folder/policy.h5")" "$(policy "again/$folder/policy.h5")" "the continued run has the model of a fresh run on one rank"
 
 cp results/mine/tune.conf kept.conf
 run readme digits-latent "$small --minimise --calls 300"
 is "$status $(cmp kept.conf results/mine/tune.conf)" "2 " "a smaller budget is refused, and tune.conf stays"
-run readme digits-latent "$small --minimise --calls 900 --prepare"
+run readme digits-latent "$small --minimise --calls 1000 --prepare"
 like "$out" '^orw submit .* --extend' "a longer run is submitted from its end"
 echo 'def reward(images): return 0 * images.sum(axis=(1, 2, 3))' > mine.py
 run readme digits-latent "$small --minimise --calls 300 --jobs 1"

@@ -10,7 +10,11 @@ awk 'BEGIN {
 }' > parts.csv
 cat > score.py << 'END'
 import os
+leaked = []
 def reward(x):
+    leaked.append(x)
+    if len(leaked) == int(os.environ.get("CRASH_AT", -1)):
+        os._exit(1)
     with open(os.environ["CALLS"], "a+") as log:
         log.seek(0)
         made = len(log.readlines())
@@ -80,6 +84,13 @@ is "$status $(calls one)" "0 90 90" "a larger budget continues a finished run"
 unlike "$err" warning "without a warning"
 best one > longer
 is "$(best killed | grep -cvxFf longer)" 0 "and keeps its designs"
+
+launcher='env CRASH_AT=20'
+run designs killed --set finetune.rate=2e-2
+launcher=
+is "$(best killed | sed 1d | wc -l) $(grep -c 'gets no score' tap.err)" \
+    "$((61 - $(sed -n 's/.* reward calls, \([0-9]*\) failed.*/\1/p' tap.err))) 0" \
+    "other settings in the same folder get the whole budget, and a leak fails no design"
 
 run designs given --set data.scores=result --set data.fix=metal=zinc --set 'reward=-1*python:score.py'
 is "$status $(calls given)" "0 61 61" "the table's scores cost no call"
