@@ -136,7 +136,7 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.blend_until", ORW_REAL, "", "0", 0, 1, NULL,
      "diffusion models only: before this t the policy is v_ref + (t / blend_until)^2 (v - v_ref), so that the "
-     "optimiser's noise does not tint the samples; try 0.25. Such a policy cannot be exported. 0: off",
+     "optimiser's noise does not tint the samples; try 0.1. Such a policy cannot be exported. 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.clamp", ORW_BOOL, "", "false", 0, 0, NULL,
      "cut the pixels of training samples off at black and white, -1 and 1, before they are scored and learnt, as the "

@@ -39,10 +39,11 @@ INLINE void multiply_tiles(const int TILES, const int VECTORS, const struct tile
     float *const m = p->m;
     vector sum[REGISTERS];
     UNROLL(28) for (int i = 0; i < TILES * VECTORS; i++) sum[i] = (vector){0};
-    if (p->add)
-        UNROLL(28)
-        for (int i = 0; i < TILES * VECTORS; i++) sum[i] =
-            load(m + vector_at(plane, i % VECTORS) + i / VECTORS * ORW_TILE_FLOATS);
+    if (p->add) {
+        UNROLL(28) for (int i = 0; i < TILES * VECTORS; i++) {
+            sum[i] = load(m + vector_at(plane, i % VECTORS) + i / VECTORS * ORW_TILE_FLOATS);
+        }
+    }
     for (int block = 0; block < p->terms; block++) {
         const float *input = p->v + (size_t)block * plane;
         UNROLL(14) for (int i = 0; i < TILES; i++) prefetch(input, (size_t)(i * ORW_TILE_FLOATS) + p->next_input);
