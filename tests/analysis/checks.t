@@ -145,6 +145,11 @@ for value in base end gain relative; do printf 'C1\tx\tclaim\tp_even\t%s\torw:0\
 for value in difference ratio kept lead; do printf 'C1\tx\tclaim\tp_even\t%s\torw:0\toffline:0\n' $value; done >> values.tsv
 judge good --checks target_image=values.tsv
 is "$(awk -F '\t' '$2 == "p_even" { print $5 }' good/claims.tsv | xargs)" "0.5 0.995 0.495 1.99 0.095 1.106 1.238 0.0475" "every value function"
+# Equal shares of five even digits give 5; exp(-0.4 ln 0.4 - 0.6 ln 0.3) = 2.971. The odd digits' half of the base model does not count.
+digits even 'digit0:0.1:0.2:0 digit2:0.1:0.15:0 digit4:0.1:0.15:0 digit6:0.1:0:0 digit8:0.1:0:0 digit9:0.1:0.5:0'
+{ echo "$head"; printf 'C1\tx\tclaim\teffective_even_digits\t%s\torw:0\n' base end; } > even.tsv
+judge even --checks target_image=even.tsv
+is "$(awk -F '\t' '$2 == "effective_even_digits" { print $5 }' even/claims.tsv | xargs)" "5 2.971" "diversity among the even digits"
 
 printf '%s\nC1\tx\tclaim\tp_even\tend\torw:0\t\tabove\t0.5\t\t{}, café\n' "$head" > clean.tsv
 judge good --checks target_image=clean.tsv

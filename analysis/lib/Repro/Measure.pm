@@ -12,6 +12,13 @@ our @EXPORT_OK = qw(series missing_column is_named is_value takes_two values_of)
 
 sub all_of { my ($row, @columns) = @_; my @found = map { number($row->{$_}) } @columns; return (grep { !defined } @found) ? () : @found }
 
+# The exponential of the entropy of these shares, once they add up to 1.
+sub effective_number {
+    my @shares = grep { $_ > 0 } @_ or return;
+    my $total = sum(@shares);
+    return exp(-sum(map { $_ / $total * log($_ / $total) } @shares));
+}
+
 my %NAMED = (
     # Whatever score of even_digit a run was trained on.
     p_even => sub {
@@ -21,6 +28,7 @@ my %NAMED = (
     },
     top_digit => sub { max(all_of($_[0], map { "digit$_" } 0 .. 9)) },
     rarest_even_digit => sub { min(all_of($_[0], map { "digit$_" } 0, 2, 4, 6, 8)) },
+    effective_even_digits => sub { effective_number(all_of($_[0], map { "digit$_" } 0, 2, 4, 6, 8)) },
     kilobytes => sub { map { $_ / 1000 } all_of($_[0], 'bytes_mean') });
 
 sub is_named { return exists $NAMED{ $_[0] } }
