@@ -23,23 +23,26 @@ sub not_run {
     return grep { !$judged{ $_->{id} } } read_table("$FindBin::RealBin/paper/claims.tsv", qw(id title paper));
 }
 
-# The experiment's page names the changed settings. Where the judge decides, the numbers in the row do not explain the verdict.
+# The experiment's page names the changed settings. The numbers in the row do not show the judge's checks.
 sub short_verdict {
     my ($row) = @_;
-    my %judge = (possible => ': the judge rejects the samples', undecided => ': the judge is undecided');
+    my %judge = (possible => '; the judge rejects the samples', undecided => '; the judge is undecided');
     return '**' . verdict_words($row) . '**' . ($row->{changes} ne '-' && $row->{verdict} !~ /changes/ ? ' at changed settings' : '') . ($judge{ $row->{hacking} } // '');
 }
 
-# A row per claim and model, by the claims' numbers. Further rows of a claim repeat only its number.
+# A row per claim and model, by the claims' numbers. Further rows of a claim repeat only its number, and the paper's value if that is another.
 sub short_table {
     my @rows = verdicts_of('evidence');
     my %model = map { $_->{name} => "[$_->{model}]($_->{page})" } read_table("$FindBin::RealBin/experiments.tsv", qw(name model page));
     my @claims = sort { substr($a->{id}, 1) <=> substr($b->{id}, 1) } read_table("$FindBin::RealBin/paper/claims.tsv", qw(id title paper));
     head('claim', 'the paper', 'model', 'here', 'verdict');
     for my $claim (@claims) {
-        my @results = map { [ $model{ $_->{experiment} } // cell($_->{experiment}), cell($_->{here}), short_verdict($_) ] } grep { $_->{claim} eq $claim->{id} } @rows;
-        line(cell("$claim->{id} $claim->{title}"), cell($claim->{paper}), @{ shift(@results) // [ '', '', 'not run' ] });
-        line($claim->{id}, '', @$_) for @results;
+        my ($name, $above) = (cell("$claim->{id} $claim->{title}"), '');
+        my @results = grep { $_->{claim} eq $claim->{id} } @rows or line($name, cell($claim->{paper}), '', '', 'not run');
+        for my $row (@results) {
+            line($name, $row->{paper} eq $above ? '' : cell($row->{paper}), $model{ $row->{experiment} } // cell($row->{experiment}), cell($row->{here}), short_verdict($row));
+            ($name, $above) = ($claim->{id}, $row->{paper});
+        }
     }
     return;
 }

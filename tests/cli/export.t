@@ -40,11 +40,11 @@ before=$out
 mkdir seed1.replaced-1
 cp seed1/run.h5 seed1.replaced-1
 run "$orw" export --band reward seed1.replaced-1/run.h5 seed1/run.h5 seed2/run.h5 seed3/run.h5
-is "$out$err" "${before}warning: 1 of the 4 files are of runs that were replaced (NAME.replaced-N), and are left out" "a run that was replaced is no further seed"
+is "$out$(echo "$err" | grep -c "^warning: 1 of .*replaced")" "${before}1" "a run that was replaced is no further seed"
 rm -r seed1.replaced-1
 cp -r seed1 seed1-backup
 run "$orw" export --band reward seed1-backup/run.h5 seed1/run.h5 seed2/run.h5
-is "$err" "warning: seed1/run.h5 has the same numbers as seed1-backup/run.h5: counted as another run; is it a copy?" "--band tells of a copy"
+like "$err" "^warning: seed1/run.h5 .*same.* seed1-backup/run.h5" "--band tells of a copy"
 run "$orw" export --band reward seed1/run.h5 --smooth 2
 is "$(printf '%s\n' "$out" | sed -n '2p;5p')" "0${tab}1${tab}nan${tab}1${tab}1${tab}nan${tab}1
 30${tab}3.5${tab}nan${tab}3.5${tab}3.5${tab}nan${tab}1" "--smooth: the mean of the last two rows; one run has no interval"

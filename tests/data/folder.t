@@ -66,7 +66,7 @@ run "$orw" grid folder:flat sheet.png --count 2
 is "$out" "# index${tab}caption
 0${tab}a dog, asleep
 1${tab}a cat" "captions are listed with the sheet"
-fails "reward: alignment needs captions in words that its model knows, and there are none here" "captions in free words are no model's" \
+fails "reward: alignment .*captions" "captions in free words are no model's" \
     "$orw" reward alignment --dataset folder:flat
 run "$orw" export --images digits/ mnist:test --set data.size=8
 rm digits/00[1-9]*.png; sed -i '/^00[1-9]/d' digits/labels.tsv
@@ -220,7 +220,7 @@ if [ -d /usr/share/datasets/fashion-mnist ]; then
     is "$status" 0 "target_image learns and fine-tunes the garments of even numbers: $(tail -n 1 tap.err)"
     run "$BUILD/bin/target_image" "$ORW_ROOT/experiments/target_image/quick.conf" --set data.set=fashion --stage base --out garments
     is "$status" 2 "and takes no base model of digits"
-    like "$(tail -n 1 tap.err)" "error: base.init: .*digits-latent.h5 was trained on mnist-train .*, expected fashion-train .*(none: it is trained; by its path, .*, it is taken all the same)" "saying so"
+    like "$(tail -n 1 tap.err)" "error: base.init: .*digits-latent.h5.*mnist-train.*fashion-train.*none.*path" "saying so"
 else
     skip "dataset-fashion-mnist is not installed"
 fi

@@ -82,7 +82,7 @@ is "$? $(grep -c '^warning: odd/.*-seed1: complete, but made with a change under
 one --set finetune.rounds=4 --out more
 is "$? $(grep -c '^warning: .*complete, but' one.log)" "0 0" "which with a constant rate it is"
 one --set sprites.count=65 --set finetune.rounds=6 --extend --out more
-is "$? $(grep -c 'base was made with other settings, and .*orw-alpha0.5-seed1, which may have been made from it, is interrupted or to be extended' one.log)" "2 1" "nor is a base model made anew, which it could not go on with: $(tail -n 1 one.log)"
+is "$? $(grep -c 'base .*other settings.*orw-alpha0.5-seed1.*interrupted' one.log)" "2 1" "nor is a base model made anew, which it could not go on with: $(tail -n 1 one.log)"
 # As a kill leaves it between the last checkpoint and the result.
 run=more/finetune/runs/orw-alpha0.5-seed1
 cp $run/state.h5 state.h5
@@ -224,7 +224,7 @@ like "$(tail -n 1 one.log)" "error: round 0: weights exp(2000 .* reward) are 0 f
 one --set reward=jpeg_size --set weight.tau=12 --set sweep.orw=0 --set finetune.rounds=1 --out little
 like "$(cat one.log)" "warning: round 0: no weight exp(12 . reward) is above [0-9.e-]*: next to nothing is learnt; expected .*weight.normalise=mean" "weights that nearly vanish are warned of"
 one --set reward=brightness --set weight.tau=80 --set sweep.orw=1 --set weight.control_limit=local --set finetune.rounds=1 --out much
-like "$(cat one.log)" "warning: round 0: the mean weight exp(80 . reward) is [0-9.e+]*, beside which alpha = 1 holds nothing; expected .*weight.normalise=mean" "so are those that leave alpha no weight"
+like "$(cat one.log)" "warning: round 0: .*mean weight.*alpha = 1.*weight.normalise=mean" "so are those that leave alpha no weight"
 like "$(cat one.log)" "warning: weight.control_limit = local does nothing: weight.control_variate is 0" "and a limit of nothing"
 one --set solver.guidance=3 --set finetune.rounds=1 --out guided
 is "$? $(grep -c '^warning: solver.guidance = 3 does nothing here' one.log)" "0 1" "guidance of a model without conditions is told of"

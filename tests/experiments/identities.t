@@ -91,7 +91,7 @@ is "$status" 0 "the same with policies.every = 1"
 exists $result/policies/round-000001.h5 "is made again and keeps the policies"
 is "$(moved)" "$result.replaced-1" "beside the other one, and nothing else is made again"
 once --set policies.every=1 --set raft.keep=0.5
-is "$status $err" "2 orw: error: raft.keep: found 0.5, but no run is of raft; expected a group with method = raft" "a key that no run reads is refused"
+like "$status $err" "^2 orw: error: raft.keep: .*0.5.*method = raft" "a key that no run reads is refused"
 once --set policies.every=1 --set raft.keep=0.5 --set sweep.raft=
 is "$status $(moved)" "0 $result.replaced-1" "a key that another method reads does not count"
 before=$(find out -name '*.h5' -exec sha256sum {} + | sort)

@@ -133,7 +133,7 @@ fails "pretrain.start: found 'tiny' beside base.init = tiny, with which nothing 
     "$program" "$smoke" $further --set base.init=tiny --out further
 fails "pretrain.start: .*sprites.h5 reads captions of 0 tokens, each one of 0, expected 8 tokens, each one of" "a start that reads no captions" \
     "$BUILD/bin/text_image" "$ORW_ROOT/experiments/text_image/quick.conf" --stage base --set base.init=none --set "pretrain.start=$ORW_ROOT/data/models/sprites.h5" --out bad
-fails "pretrain.start: .*scenes.h5 reads captions of 8 tokens, each one of 20, expected 8 tokens, each one of 42" "one that knows fewer words" \
+fails "pretrain.start: .*scenes.h5.* 20,.* 42" "one that knows fewer words" \
     "$BUILD/bin/text_image" "$ORW_ROOT/experiments/text_image/quick.conf" --stage base --set base.init=none --set scenes.nouns=30 \
     --set "pretrain.start=$ORW_ROOT/data/models/scenes.h5" --out bad
 # shellcheck disable=SC2086

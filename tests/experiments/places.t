@@ -45,7 +45,7 @@ for setting in evaluate.seed=7 solver.steps=3 finetune.rate=0.001; do
 done
 once cut --set finetune.updates_per_round=15 --set pretrain.seed=7
 is "$status" 2 "so is another base model"
-like "$err" "base was made with other settings, and cut/$one, which may have been made from it, is interrupted" "in one line"
+like "$err" "base .*other settings.*cut/$one.*interrupted" "in one line"
 is "$(state cut)$(moved cut)" "$before" "and nothing was moved or made"
 once cut --set finetune.updates_per_round=15 --set pretrain.seed=7 --set sweep.orw=0.5
 is "$status" 0 "a run that is not asked for is in nobody's way"

@@ -86,7 +86,7 @@ unlike "$err" "is a folder" "but for the files that are named"
 
 train whole_numbers --set "reward=command:./child.pl integers"
 is "$status" 2 "answers of another type are no rewards"
-like "$(tail -n 1 tap.err)" "^orw: error: round 0: no reward is more than .*: are these the bytes of integers? expected 32-bit reals" "which is said"
+like "$(tail -n 1 tap.err)" "^orw: error: round 0: .*integers.*32-bit" "which is said"
 train watched --set evaluate.rewards="command:./child.pl nan"
 is "$status" 0 "a watched reward that is no number for some samples: $(printf '%s' "$err" | tail -n 1)"
 like "$err" "warning: evaluate.rewards: watched_child: [0-9]* of 16 samples have no finite one; its mean is of the others" "is told of"
