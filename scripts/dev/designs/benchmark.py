@@ -31,7 +31,13 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 ORW, CONFIG = ROOT / os.environ.get("BUILD", "build") / "bin/orw", ROOT / "examples/designs.conf"
 NO_REPLAY, NO_SCREENING = ["finetune.replay=0", "finetune.minibatch=0"], ["finetune.screen=1"]
-OURS: dict[str, list[str]] = {"orw": [], "no-screening": NO_SCREENING, "no-replay": NO_REPLAY, "neither": NO_REPLAY + NO_SCREENING}
+OURS: dict[str, list[str]] = {
+    "orw": [],
+    "no-reward": ["weight.tau=0"],
+    "no-screening": NO_SCREENING,
+    "no-replay": NO_REPLAY,
+    "neither": NO_REPLAY + NO_SCREENING,
+}
 
 
 def run_orw(problem: str, table: Table, calls: int, seed: int, settings: list[str]) -> tuple[Array, Array]:
