@@ -66,12 +66,11 @@ void orw_gaussian_destroy(orw_gaussian **gaussian) {
 
 /* c[n,n] = a b. */
 static void multiply(int n, const double *a, const double *b, double *c) {
-    for (int i = 0; i < n; i++)
-        for (int j = 0; j < n; j++) {
-            double sum = 0;
-            for (int k = 0; k < n; k++) sum += a[i * n + k] * b[k * n + j];
-            c[i * n + j] = sum;
-        }
+    for (int i = 0; i < n; i++) {
+        for (int j = 0; j < n; j++) c[i * n + j] = 0;
+        for (int k = 0; k < n; k++)
+            for (int j = 0; j < n; j++) c[i * n + j] += a[i * n + k] * b[k * n + j];
+    }
 }
 
 typedef struct decomposition {
@@ -93,16 +92,15 @@ static double root_of_value(const decomposition *d, int k) {
     return value > 0 ? sqrt(value) : 0;
 }
 
-/* root[n,n] = V sqrt(lambda) V^T of what was decomposed. */
-static void take_root(const decomposition *d, int n, double *root) {
+/* root[n,n] = V sqrt(lambda) V^T of what was decomposed; work[2 n n]. */
+static void take_root(const decomposition *d, int n, double *work, double *root) {
+    double *scaled = work, *transposed = work + (size_t)n * n;
     for (int i = 0; i < n; i++)
-        for (int j = 0; j < n; j++) {
-            double sum = 0;
-            for (int k = 0; k < n; k++)
-                sum += gsl_matrix_get(d->vectors, (size_t)i, (size_t)k) * root_of_value(d, k) *
-                       gsl_matrix_get(d->vectors, (size_t)j, (size_t)k);
-            root[i * n + j] = sum;
+        for (int k = 0; k < n; k++) {
+            transposed[k * n + i] = gsl_matrix_get(d->vectors, (size_t)i, (size_t)k);
+            scaled[i * n + k] = transposed[k * n + i] * root_of_value(d, k);
         }
+    multiply(n, scaled, transposed, root);
 }
 
 /* work[3 n n] */
@@ -111,7 +109,7 @@ static orw_status distance(decomposition *d, const orw_gaussian *a, const orw_ga
     int n = a->width;
     double *root = work, *half = work + (size_t)n * n, *product = half + (size_t)n * n, sum = 0;
     ORW_CALL(decompose(d, n, a->covariance));
-    take_root(d, n, root);
+    take_root(d, n, half, root);
     multiply(n, root, b->covariance, half);
     multiply(n, half, root, product);
     ORW_CALL(decompose(d, n, product));
