@@ -141,7 +141,7 @@ if [ "$(id -u)" = 0 ] && mount -t tmpfs -o size=2500k tmpfs "$small" 2> /dev/nul
     for room in 400k 720k; do # what is written when it is full: a checkpoint; a run file, which HDF5 then cannot close
         umount "$small"
         mount -t tmpfs -o size=$room tmpfs "$small"
-        run "$program" "$config" --out small/out
+        run "$program" "$config" --out small/out --set pretrain.batch=8 --set classifier_a.batch=8 --set classifier_b.batch=8 --set solver.steps=1
         [ "$status" -eq 2 ] && [ "$(grep -c 'orw: error: ' tap.err)" -eq 1 ] && ! grep -qi signal tap.err
         report $? "a disk that is full after $room: one line, status 2" || tap_show status "$status" stderr "$err"
     done

@@ -43,8 +43,9 @@ is "$(digest fresh/target_image/base/model.h5)" "$(digest $at/base/model.h5)" "a
 run "$orw" reconstruct $at/base/model.h5 idx:small/digits again.h5 --count 200
 holds "$(echo "$out" | awk '!/^#/ { print $2 }') > 14.5" "orw reconstruct takes the flow's own"
 
-run latent one.conf --out convolutional --set autoencoder.latent=7,7,2 --set autoencoder.widths=8,8 --set autoencoder.updates=80 --set autoencoder.flip=true \
-    --set model.multipliers= --set pretrain.flip=true --set checkpoint.rounds=4
+# shellcheck disable=SC2086
+run "$program" one.conf $settings --out convolutional --set autoencoder.latent=7,7,2 --set autoencoder.widths=8,8 --set autoencoder.updates=80 \
+    --set autoencoder.flip=true --set model.multipliers= --set pretrain.flip=true --set pretrain.updates=20 --set checkpoint.rounds=4
 is "$status" 0 "a convolutional autoencoder, with a U-Net" || tap_show stderr "$err"
 holds "$(last convolutional/target_image/autoencoder/evaluation.h5 evaluation psnr) > 14.5" "it reconstructs"
 

@@ -52,7 +52,8 @@ else
 fi
 # The Python package prdc finds 892 of these samples inside, with k = 3 and the judge's features of every fifth test digit.
 latent() {
-    "$@" "$ORW_ROOT/experiments/target_image/quick.conf" --stage rewards --quiet --set evaluate.metrics=precision --set evaluate.count=1024 --set parallel.shards=2
+    "$@" "$ORW_ROOT/experiments/target_image/quick.conf" --stage rewards --quiet --set evaluate.metrics=precision --set evaluate.count=1024 --set parallel.shards=2 \
+        --set quality.images=100
 }
 latent "$program" --out latent
 inside=$(column latent precision base | awk '{ print $1 * 1024 }')

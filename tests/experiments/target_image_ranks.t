@@ -8,7 +8,7 @@ launcher=$ORW_MPIRUN
 needs h5diff
 command -v mpirun > /dev/null || [ -n "${MPIRUN:-}" ] || skip_all "mpirun is not installed"
 short='--set pretrain.updates=8 --set pretrain.batch=16 --set classifier_a.updates=8 --set classifier_a.batch=16 --set classifier_b.updates=8
-    --set classifier_b.batch=16 --set finetune.rounds=2 --set finetune.batch=16 --set evaluate.count=16 --set solver.steps=2'
+    --set classifier_b.batch=16 --set finetune.rounds=2 --set finetune.batch=16 --set evaluate.count=16 --set solver.steps=2 --set quality.images=100'
 
 # same A B NAME: A and B hold the same HDF5 files, equal but for timings and provenance.
 same() {

@@ -5,7 +5,7 @@
 no_mpi_daemon
 orw=$BUILD/bin/orw
 small() { # small DRIVER: its smoke profile without runs, and shorter
-    sed '/^\[run\]/,$d; s/^\(updates\|rounds\|steps\) = .*/\1 = 2/; s/^\(batch\|count\) = \(32\|64\)$/\1 = 8/' "$ORW_ROOT/experiments/$1/smoke.conf"
+    sed '/^\[run\]/,$d; s/^\(updates\|rounds\|steps\) = .*/\1 = 2/; s/^\(batch\|count\) = \(32\|64\)$/\1 = 8/; s/^count = [0-9]*00$/count = 100/' "$ORW_ROOT/experiments/$1/smoke.conf"
     printf '[run]\nseeds = 1\n'
 }
 group() { # group NAME LINE...

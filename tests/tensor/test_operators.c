@@ -14,8 +14,10 @@ static orw_tensor *run_linear(orw_tape *tape, orw_tensor **input, const struct p
 static void linear(const struct problem *p, double *y) {
     const int outputs = p->shape[1][0], inputs = p->shape[1][1];
     for (int i = 0; i < p->count; i++) {
-        y[i] = p->inputs > 2 ? p->value[2][i % outputs] : 0;
-        for (int k = 0; k < inputs; k++) y[i] += X[i / outputs * inputs + k] * Y[i % outputs * inputs + k];
+        const double *x = X + i / outputs * inputs, *w = Y + i % outputs * inputs;
+        double sum = p->inputs > 2 ? p->value[2][i % outputs] : 0;
+        for (int k = 0; k < inputs; k++) sum += x[k] * w[k];
+        y[i] = sum;
     }
 }
 static void check_linear_in(orw_type precision, int rows, int inputs, int outputs, bool bias) {
