@@ -1,7 +1,9 @@
 #!/usr/bin/env perl
-# report.pl --out OUT --profile NAME [--published DIR|none] [--rules VERSION] - OUT/claims.tsv and OUT/report.html, with the figures that
-# figures.sh has drawn; by version 5 of the rules also OUT/verdicts.tsv. VERSION (or ORW_RULES): by default the one that steps.pl finds for the
-# folder. Versions 1 to 4, and the published evidence in DIR that their report shows, are the affair of legacy/report.pl.
+# report.pl [--exported] --out OUT --profile NAME [--published DIR|none] [--rules VERSION] - OUT/claims.tsv and OUT/report.html, with the figures
+# that figures.sh has drawn; by version 5 of the rules also OUT/verdicts.tsv.
+# VERSION (or ORW_RULES): by default the one that steps.pl finds for the folder.
+# Versions 1 to 4, and the published evidence in DIR that their report shows, are the affair of legacy/report.pl.
+# --exported: figures.sh has just exported the tables of all runs, so that is not repeated.
 use strict;
 use warnings;
 use FindBin;
@@ -10,6 +12,7 @@ use Repro::Export qw(call experiments_in);
 use Repro::Version qw(names_current);
 
 my $here = $FindBin::RealBin;
+my $exported = ($ARGV[0] // '') eq '--exported' && shift;
 unshift @ARGV, '--rules', $ENV{ORW_RULES} if $ENV{ORW_RULES};
 my %asked = @ARGV % 2 ? () : @ARGV;
 my ($out, $profile, $rules) = map { $asked{"--$_"} // '' } qw(out profile rules);
@@ -20,7 +23,7 @@ if ($rules ne '' && $rules !~ /\A[1-5]\z/) {
     exit 2;
 }
 if ($well_formed && ($rules eq '' ? (call("$here/steps.pl", 'current', @folder))[1] eq "yes\n" : $rules == 5)) {
-    exec { "$here/steps.pl" } "$here/steps.pl", 'export', 'report', @folder;
+    exec { "$here/steps.pl" } "$here/steps.pl", ($exported ? () : 'export'), 'report', @folder;
 }
 # The older rules need tables of their own.
 if ($well_formed && grep { names_current("$out/figures/data/$_") } experiments_in($out)) {

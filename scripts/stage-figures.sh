@@ -46,8 +46,8 @@ stage_figures() {
     elif [ -d "$out/figures" ] && [ "$(cat "$out/figures/stamp.rules" 2> /dev/null)" != "${ORW_RULES-}" ]; then
         attend TERM draw # all were drawn for another report
     elif [ $# -gt 0 ]; then
-        attend TERM draw "$1/"
         drawn="$drawn$1 "
+        attend TERM draw "$1/"
     elif are_drawn_now; then
         attend TERM stamp
     elif [ -n "$only" ]; then # the other experiments' figures stay as they are
@@ -83,8 +83,8 @@ are_drawn() {
 are_drawn_now() {
     local name
     [ "$drawn" != ' ' ] || return 1
-    for name in "$root"/experiments/*/; do
-        name=$(basename "$name")
+    for name in "$root"/experiments/*/ "$out"/*/runs; do
+        name=$(basename "${name%/runs}")
         case "$drawn" in *" $name "*) ;; *) [ ! -d "$out/$name" ] || return 1 ;; esac
     done
 }
@@ -97,7 +97,11 @@ draw() { # draw [EXPERIMENT/]
     if [ $# -gt 0 ]; then report; else stamp; fi
 }
 
-report() { ORW=$bin/orw "$root/analysis/report.pl" --out "$out" --profile "$profile"; }
+report() {
+    local exported=()
+    if are_drawn_now; then exported=(--exported); fi
+    ORW=$bin/orw "$root/analysis/report.pl" "${exported[@]}" --out "$out" --profile "$profile"
+}
 
 stamp() {
     report
