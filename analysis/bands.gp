@@ -6,8 +6,8 @@ load here."/common.gp"
 set xlabel xlabel noenhanced
 set ylabel ylabel noenhanced
 
-# Long numbers need room under a panel.
-if (exists("panel")) { stats word(files, 1) using 1 nooutput; if (STATS_max >= 100) { set xtics tic_step(STATS_max) } }
+# Long numbers need room.
+if (words(files) > 0) { stats word(files, 1) using 1 nooutput; if (STATS_max >= 100) { set xtics tic_step(STATS_max) } }
 
 level = base eq "" ? NaN : real(base)
 # Where hardly anything moves, an axis of a hundredth of the base model's level, or of a share: not one of rounding errors.

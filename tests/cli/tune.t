@@ -26,7 +26,9 @@ END
 run readme digits-latent "$small --minimise --calls 530 --jobs 2"
 is "$status" 0 "a model and a Python file" || tap_show stderr "$err"
 for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/mine/$file" "$file is at the top"; done
-if command -v gnuplot > /dev/null; then exists results/mine/report.html "and the report"; fi
+if command -v gnuplot > /dev/null; then
+    like "$(grep -o '.\{9\}α from 0.1' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
+fi
 is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 482" "every call is counted, and another round would exceed the budget"
 sed -n 3,34p calls > before
 tail -n 32 calls > after

@@ -77,7 +77,8 @@ sub labels_of {
         my ($run, @told) = @_;
         my @words = map { my $text = $value->($run, $_); ($WORDS{$_} // "$_ = {}") =~ s/\{\}/$text/r } grep { $_ ne 'weight.tau' || !is_control($run) } @told;
         my $plain = $run->{method} =~ /\A(?:orw|control)\z/ && (!$rivals || is_control($run));
-        return join ', ', $plain ? () : $run->{method}, is_control($run) ? 'no reward' : (), $alphas ? "α = $run->{alpha}" : (), @words;
+        my $alpha = number($run->{config}{'finetune.target_distance'}) ? "adaptive α from $run->{alpha}" : "α = $run->{alpha}";
+        return join ', ', $plain ? () : $run->{method}, is_control($run) ? 'no reward' : (), $alphas ? $alpha : (), @words;
     };
     # Many keys may come with one change, as with another model: the last ones go while labels stay distinct.
     @keys = sort { !$WORDS{$a} <=> !$WORDS{$b} || $a cmp $b } @keys;
