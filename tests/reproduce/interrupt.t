@@ -27,6 +27,12 @@ trap '[ -e "asked.$$" ] || left=$SAVING; : > "asked.$$"' USR1
 : > "begun.$$"
 while [ $((left -= 1)) -ge 0 ]; do { sleep 0.1; } 2> /dev/null; done
 : > "checkpoint.$$"
+# Real ranks end together. Otherwise mpirun would kill the slower one when the first ends with a status other than 0.
+for _ in $(seq 100); do
+    set -- checkpoint.*
+    [ $# -lt 2 ] || break
+    sleep 0.1
+done
 exit 75
 END
 chmod +x build/bin/toy
