@@ -100,16 +100,21 @@ double orw_pairwise_variance(const float *x, int count, size_t D) {
     return count < 2 ? 0 : orw_variances_add(0, x, count, D) / (double)D;
 }
 
+/* Several pairs at a time, so that no addition waits for the one before it. Each sum keeps its order. */
 double orw_pairwise_distance(const float *x, int count, size_t D) {
+    enum { PAIRS = 8 };
     double total = 0;
     for (int i = 0; i < count; i++)
-        for (int j = 0; j < i; j++) {
-            double squares = 0;
-            for (size_t k = 0; k < D; k++) {
-                double d = (double)x[(size_t)i * D + k] - x[(size_t)j * D + k];
-                squares += d * d;
-            }
-            total += sqrt(squares / (double)D);
+        for (int j = 0; j < i; j += PAIRS) {
+            const float *row = x + (size_t)i * D, *other[PAIRS];
+            double squares[PAIRS] = {0};
+            for (int p = 0; p < PAIRS; p++) other[p] = j + p < i ? x + (size_t)(j + p) * D : row;
+            for (size_t k = 0; k < D; k++)
+                for (int p = 0; p < PAIRS; p++) {
+                    const double d = (double)row[k] - other[p][k];
+                    squares[p] += d * d;
+                }
+            for (int p = 0; p < PAIRS && j + p < i; p++) total += sqrt(squares[p] / (double)D);
         }
     return count > 1 ? total / (0.5 * count * (count - 1.0)) : 0;
 }

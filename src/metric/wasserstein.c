@@ -34,10 +34,17 @@ static double line_distance(double *x, int n, double *y, int m) {
     return sum;
 }
 
+/* Four samples at a time, so that no addition waits for the one before it. The last sample fills the last four. */
 static void project(const float *x, int count, size_t D, const float *direction, double *onto) {
-    for (int i = 0; i < count; i++) {
-        onto[i] = 0;
-        for (size_t j = 0; j < D; j++) onto[i] += (double)x[(size_t)i * D + j] * direction[j];
+    enum { ROWS = 4 };
+    for (int i = 0; i < count; i += ROWS) {
+        const float *row[ROWS];
+        double sum[ROWS] = {0};
+        for (int r = 0; r < ROWS; r++) row[r] = x + (size_t)(i + r < count ? i + r : count - 1) * D;
+        for (size_t j = 0; j < D; j++)
+#pragma GCC unroll 4
+            for (int r = 0; r < ROWS; r++) sum[r] += (double)row[r][j] * direction[j];
+        for (int r = 0; r < ROWS && i + r < count; r++) onto[i + r] = sum[r];
     }
 }
 

@@ -82,6 +82,9 @@ static void test_pairwise_distance(void) {
     const float x[] = {0, 0, 3, 4, 0, 0}; /* 5, 0 and 5 apart */
     ok(near(orw_pairwise_distance(x, 3, 2), 10 / sqrt(2) / 3), "mean over pairs of the root mean squared difference");
     ok(near(orw_pairwise_distance(x, 1, 2), 0), "one sample has no distance");
+    float line[19];
+    for (int i = 0; i < 19; i++) line[i] = (float)i;
+    ok(near(orw_pairwise_distance(line, 19, 1), 20 / 3.0), "n points in a row lie (n + 1) / 3 apart");
 }
 
 static void test_pairwise_cosine(void) {

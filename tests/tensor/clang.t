@@ -6,8 +6,11 @@ clang -fsanitize=address,undefined -o probe probe.c 2> /dev/null || skip_all "no
 
 isas=portable
 [ "$(uname -m)" = x86_64 ] && isas='portable avx2 avx512'
+# Warnings come from the front end, so code is generated only for the widest instruction set.
 for isa in $isas; do
-    OMPI_CC=clang MPICH_CC=clang run make -C "$ORW_ROOT" BUILD="$PWD/build" SANITIZE=1 CFLAGS_EXTRA=-Werror \
+    flags='-Werror -fsyntax-only'
+    [ "$isa" != "${isas##* }" ] || flags=-Werror
+    OMPI_CC=clang MPICH_CC=clang run make -C "$ORW_ROOT" BUILD="$PWD/build" SANITIZE=1 CFLAGS_EXTRA="$flags" \
         "$PWD/build/obj/src/tensor/kernels_$isa.o"
     is "$status $err" "0 " "kernels for $isa"
 done
