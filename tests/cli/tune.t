@@ -86,6 +86,10 @@ is "$(awk -F, 'NR > 1 && ($1 != 150 || $3 > 9)' results/beams/best.csv)" "" "whi
 is "$(summary 'reward calls')" 60 "its calls are reported"
 like "$("$orw" info results/beams/samples.h5)" 'rows.*1000' "and there are fresh draws"
 
+run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1 --control"
+logged=$("$orw" export results/beams/tune/runs/orw-tau0-*/run.h5 evaluation | awk 'END { printf "%.4g", $5 }')
+like "$(summary control)" "^mean reward $logged after" "--control adds the control's own mean reward"
+
 "$orw" export --images 'photos/' sprites:1:40 2> /dev/null
 cp mine.py "it's #1.py"
 run "$orw" tune photos "it's #1.py" --out folder --prepare --set pretrain.batch=8 --set autoencoder.batch=8

@@ -179,8 +179,8 @@ sub hacking_note {
     my @settings = @{ $experiment->{settings} };
     my @labels = labels_of(@settings);
     my @marked = @labels[ grep { grep { number($_->{rows}[-1]{suspect}) } values %{ $settings[$_]{by_seed} } } 0 .. $#settings ];
-    return @marked ? tag('p', badge('possible'), ' reward hacking or mode collapse: the reward rose while the variance of the samples halved, or a reward of ',
-        'evaluate.rewards fell, at ' . join('; ', @marked) . '.') : ();
+    return @marked ? tag('p', badge('possible'), ' reward hacking or mode collapse: the reward rose while the variance of the samples halved, or another reward ',
+        'that is only monitored fell, at ' . join('; ', @marked) . '.') : ();
 }
 
 # What the reward adds to training on one's own samples.

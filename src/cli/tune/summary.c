@@ -47,6 +47,12 @@ static double win_rate(const rewards *before, const rewards *after) {
     return wins / (double)before->count / (double)after->count;
 }
 
+/* Is a win rate more than two standard errors above a half? */
+static bool beats_chance(const rewards *before, const rewards *after) {
+    const double m = (double)before->count, n = (double)after->count;
+    return win_rate(before, after) >= 0.5 + 2 * sqrt((m + n + 1) / (12 * m * n));
+}
+
 static void print_change(const char *name, double before, double after) {
     int digits = 4;
     while (digits < 8 && before != after && fabs(after - before) < fabs(before) * pow(10, 2 - digits)) digits++;
@@ -63,23 +69,22 @@ static void print_rewards(const rewards *before, const rewards *after, double si
                  sign * gsl_stats_float_mean(after->values, 1, n));
     print_change("median reward", sign * gsl_stats_float_median_from_sorted_data(before->values, 1, m),
                  sign * gsl_stats_float_median_from_sorted_data(after->values, 1, n));
-    const double wins = win_rate(before, after), error = sqrt((double)(m + n + 1) / (12 * (double)m * (double)n));
     printf("%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n", "win rate",
-           100 * wins, n);
-    if (wins < 0.5 + 2 * error)
+           100 * win_rate(before, after), n);
+    if (!beats_chance(before, after))
         printf("%-15s%s\n", "",
                table ? "These few samples show no gain of the model. The search's result is best.csv."
                      : "The model has learnt nothing beyond chance. Try more --calls, or a smoother reward.");
 }
 
-static orw_status print_diversity(const tune_run *run) {
+static orw_status print_diversity(const char *name, const char *whose, const char *folder) {
     ORW_LOCAL(orw_cli_table_free) cli_table table = {0};
     int column = 0;
-    const char *path = ORW_FORMAT("%s/run.h5", run->folder);
+    const char *path = ORW_FORMAT("%s/run.h5", folder);
     ORW_CALL(orw_cli_table_read(path, "evaluation", &table));
     ORW_CALL(orw_cli_table_column(&table, "pairwise_variance", &column));
     if (table.rows == 0 || !(table.values[column] > 0)) return ORW_OK;
-    printf("%-15sthe samples have %.0f%% of the base model's variance\n", "diversity",
+    printf("%-15s%s samples have %.0f%% of the base model's variance\n", name, whose,
            100 * table.values[(table.rows - 1) * table.columns + column] / table.values[column]);
     return ORW_OK;
 }
@@ -104,15 +109,30 @@ static orw_status print_calls(const tune_settings *settings, const tune_run *run
     return ORW_OK;
 }
 
+static orw_status print_control(const tune_run *run, const rewards *tuned, double sign) {
+    ORW_LOCAL(free_rewards) rewards control = {0};
+    ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->control), &control));
+    if (control.count == 0 || tuned->count == 0) {
+        printf("%-15s%zu samples got a score, on a budget of its own\n", "control", control.count);
+        return ORW_OK;
+    }
+    printf("%-15smean reward %.4g after training without the reward, on a budget of its own\n", "control",
+           sign * gsl_stats_float_mean(control.values, 1, control.count) + 0.0);
+    printf("%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "", 100 * win_rate(&control, tuned),
+           beats_chance(&control, tuned) ? "" : ", which shows no gain from the reward");
+    return print_diversity("", "the control's", run->control);
+}
+
 orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run) {
     ORW_LOCAL(free_rewards) rewards before = {0}, after = {0};
     ORW_CALL(read_rewards(ORW_FORMAT("%s/../base/samples/final.h5", run->folder), &before));
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->folder), &after));
     putchar('\n');
-    print_rewards(&before, &after, request->minimise ? -1 : 1, settings->table);
-    ORW_CALL(print_diversity(run));
+    const double sign = request->minimise ? -1 : 1;
+    print_rewards(&before, &after, sign, settings->table);
+    ORW_CALL(print_diversity("diversity", "the", run->folder));
     ORW_CALL(print_calls(settings, run));
-    if (request->control) printf("%-15shad a budget of its own; report.html compares the two runs\n", "control");
+    if (*run->control) ORW_CALL(print_control(run, &after, sign));
     printf("%-15s%s/%s, beside policy.h5, samples.h5 and report.html\n", "results", request->out,
            settings->table ? "best.csv" : "before-after.png");
     return ORW_OK;

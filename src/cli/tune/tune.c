@@ -26,7 +26,8 @@ static const char usage[] =
     "  --type COLUMN=TYPE   correct a column's type: real, integer, log, levels, category, id; may be repeated\n"
     "  --scores COLUMN      this column has the rewards of the table's own rows\n"
     "  --drop COLUMN        leave a column out, such as another measured result; may be repeated\n"
-    "  --control            repeat the run without the reward, for as many calls again; the report compares the two\n"
+    "  --control            repeat the run without the reward, for as many calls again; the last lines compare the "
+    "two\n"
     "  --jobs N             use N cores (default: all)\n"
     "  --prepare            print the cost and write tune.conf, for `orw submit`; run nothing\n"
     "  --set KEY=VALUE      override any key; may be repeated\n";
@@ -44,7 +45,7 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
     const int keys = orw_dictionary_size(settings->keys);
     const char *const fixed[FIXED] = {run->orw, "run", settings->defaults, "--out", request->out, "--plan", "--cost"};
     ORW_LOCAL(orw_free) char *texts = malloc((size_t)keys * ORW_FORMATTED);
-    ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + 1), sizeof *command);
+    ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + 2), sizeof *command);
     if (!texts || !command) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
     memcpy(command, fixed, sizeof fixed);
     for (int i = 0; i < keys; i++) {
@@ -52,6 +53,7 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
         orw_dictionary_at(settings->keys, i, &key, &value);
         command[FIXED + i] = orw_format(texts + (size_t)i * ORW_FORMATTED, "--set=%s=%s", key, value);
     }
+    if (request->control) command[FIXED + keys] = "--control";
     return orw_jobs_capture(command, answer);
 }
 
@@ -62,13 +64,16 @@ static orw_status read_plan(char *text, const char *out, tune_run *run) {
     const orw_status status = orw_job_table_read(file, &table);
     fclose(file);
     ORW_CALL(status);
-    if (table.count != 2)
+    const orw_job *last = table.jobs + table.count - 1;
+    const bool has_control = table.count > 2 && strncmp(last->name, "no-reward/", 10) == 0;
+    if (table.count != 2 + has_control)
         return orw_error(ORW_ERR_INPUT,
                          "orw tune: expected one run, with one --alpha and one --seed; `orw run` makes several");
     snprintf(run->folder, sizeof run->folder, "%s/%s/runs/%s", out, table.experiment, table.jobs[1].folder);
+    if (has_control) snprintf(run->control, sizeof run->control, "%s/%s/runs/%s", out, table.experiment, last->folder);
     run->complete = table.jobs[1].state == ORW_JOB_COMPLETE;
     run->resumed = table.jobs[1].state == ORW_JOB_INTERRUPTED;
-    for (const orw_job *job = table.jobs; job < table.jobs + table.count; job++) {
+    for (const orw_job *job = table.jobs; job < table.jobs + 2; job++) {
         if (job->state == ORW_JOB_COMPLETE) continue;
         run->cost.divided += job->cost.divided;
         run->cost.repeated += job->cost.repeated;
@@ -91,7 +96,7 @@ static void print_cost(const tune_request *request, const tune_settings *setting
             seconds < 120 ? ORW_FORMAT("%.0f core-seconds", seconds + 0.5)
                           : ORW_FORMAT("%.0f core-minutes", seconds / 60),
             run->cost.uncounted > 0 ? " besides the reward's own time" : "",
-            request->control ? "; the control costs as much again" : "");
+            *run->control ? "; the control costs as much again" : "");
 }
 
 /* The length of the finished run in the folder; 0: there is none. */

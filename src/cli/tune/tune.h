@@ -29,8 +29,9 @@ typedef struct tune_settings {
 
 /* The run that the settings describe. */
 typedef struct tune_run {
-    const char *orw;         /* this program */
-    char folder[ORW_OUTPUT]; /* its results */
+    const char *orw;          /* this program */
+    char folder[ORW_OUTPUT];  /* its results */
+    char control[ORW_OUTPUT]; /* those of its control; empty: it has none */
     bool complete;
     bool resumed;  /* it starts from a checkpoint, or from the end of a shorter run */
     orw_cost cost; /* of the jobs that are not complete; 0 seconds: unknown */
