@@ -162,7 +162,8 @@ struct orw_method {
     METHOD(trajectory)                                                                                                 \
     METHOD(tilt)                                                                                                       \
     METHOD(flow_grpo)                                                                                                  \
-    METHOD(ddpo)
+    METHOD(ddpo)                                                                                                       \
+    METHOD(best_of_n)
 #define ORW_METHOD_DECLARED(name)                                                                                      \
     extern const orw_method orw_method_##name;                                                                         \
     extern const orw_option orw_##name##_options[];

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "finetune.h"
+#include "best.h"
 #include "orw/local.h"
 #include "search.h"
 
@@ -197,7 +197,7 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const int minibatch = (int)orw_number_of(config, "finetune.minibatch"), learnt = minibatch ? minibatch : batch;
     const int shard = learnt / orw_config_int(config, "parallel.shards");
     const double rounds = orw_planned_rounds(config);
-    const double updates = rounds * orw_config_int(config, "finetune.updates_per_round");
+    const double updates = orw_keeps_best(method) ? 0 : rounds * orw_config_int(config, "finetune.updates_per_round");
     const int fixed = (method->alpha > 0) + (method->control_variate > 0 || !orw_method_is_weighted_flow(method));
     const bool local = method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0;
     units each = {0};

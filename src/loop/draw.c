@@ -33,8 +33,11 @@ static orw_status draw_piece(void *context, int first, int count) {
     rollout.x = orw_sample_at(set, first);
     rollout.round = round;
     orw_draw_noise(self->seed, set->purpose, round, first, count, batch->D, stream, rollout.x);
-    ORW_CALL(self->sampler->draw(self->sampler, set->policy, set->tape, stream, orw_sample_conditions(set, first),
-                                 &rollout, &evaluations));
+    const int given = set->given_count - first < count ? set->given_count - first : count;
+    if (given < count)
+        ORW_CALL(self->sampler->draw(self->sampler, set->policy, set->tape, stream, orw_sample_conditions(set, first),
+                                     &rollout, &evaluations));
+    if (given > 0) memcpy(rollout.x, set->given + (size_t)first * batch->D, (size_t)given * batch->D * sizeof(float));
     if (set->steps) orw_rollouts_store(set, &rollout, first);
     if (self->clamp) orw_clamp_samples((size_t)count * batch->D, rollout.x);
     for (int j = 0; j < count; j++) {

@@ -3,7 +3,7 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "finetune.h"
+#include "best.h"
 #include "limit.h"
 #include "orw/diffusion.h"
 #include "orw/local.h"
@@ -28,7 +28,10 @@ static orw_status score_and_learn(orw_finetune_state *state) {
     ORW_CALL(orw_finetune_score(state)); /* r(x1) */
     ORW_CALL(orw_finetune_weigh(state)); /* w = F(r) over the global batch */
     if (state->round == 0) orw_finetune_warn_of_weights(state);
-    ORW_CALL(make_updates(state));
+    if (state->best)
+        orw_best_add(state);
+    else
+        ORW_CALL(make_updates(state));
     ORW_CALL(orw_finetune_refresh(state)); /* v_old <- v */
     return orw_finetune_record(state);
 }

@@ -147,6 +147,7 @@ typedef struct orw_lesson {
 
 typedef struct orw_minibatch orw_minibatch;
 typedef struct orw_search orw_search;
+typedef struct orw_best orw_best;
 
 typedef struct orw_finetune_state {
     const orw_finetune_setup *setup;
@@ -168,6 +169,7 @@ typedef struct orw_finetune_state {
     bool resumes;             /* saved samples have yet to be loaded */
     orw_minibatch *minibatch; /* NULL: an update takes the whole batch */
     orw_search *search;       /* NULL: there is no budget of reward calls */
+    orw_best *best;           /* NULL: the run trains */
     orw_batch *pairs;         /* of samples and prompts (relabel.c), or NULL */
     orw_tape *side;
     int rounds, updates_per_round;

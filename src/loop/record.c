@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "adapt.h"
+#include "best.h"
 #include "search.h"
 #include "tables.h"
 
@@ -88,6 +89,7 @@ static orw_status evaluate_policy(orw_finetune_state *state) {
     ORW_CALL(orw_place_path(state->setup->place, "samples/final.h5", path, sizeof path));
     orw_status status =
         orw_evaluation_open(state->setup, &state->pace, state->side, state->behaviour.average, clock, &evaluation);
+    orw_best_give(state, &evaluation.samples);
     if (status == ORW_OK) status = orw_finetune_resume_samples(state, &evaluation.samples);
     if (status == ORW_OK)
         status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);

@@ -6,6 +6,7 @@
 
 #include "adapt.h"
 #include "baseline.h"
+#include "best.h"
 #include "minibatch.h"
 #include "orw/private/ranks.h"
 #include "orw/private/schedule.h"
@@ -52,6 +53,7 @@ static orw_status open_work(orw_finetune_state *state) {
     ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "in_pieces", &state->in_pieces, 1));
     for (const char *const *name = (const char *const[]){"baseline", "sums", "in_pieces", NULL}; *name; name++)
         orw_checkpoint_may_lack(work->checkpoint, *name); /* those of earlier versions do */
+    ORW_CALL(orw_best_open(state));
     ORW_CALL(make_columns(state));
     ORW_CALL(orw_work_table(work, "metrics", state->metrics_columns, &state->metrics));
     ORW_CALL(orw_work_table(work, "evaluation", state->evaluation_columns, &state->evaluation));
@@ -192,6 +194,7 @@ void orw_finetune_close(orw_finetune_state *state) {
     orw_minibatch_destroy(&state->minibatch);
     orw_replica_clear(&state->behaviour.weights);
     orw_tape_destroy(&state->side);
+    free(state->best);
     free(state->evaluation_columns);
     free(state->metrics_columns);
     free(state->scaled);
