@@ -37,7 +37,7 @@ const char *orw_groups_wanted(const orw_config *config);
 enum { ORW_WANTED = 320 };
 bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]);
 bool orw_groups_names(const orw_config *config, const char *name); /* is it one of those words? */
-/* orw_config_alias of [run.GROUP], run.seeds, run.only, run.controls and sweep.KEY. */
+/* orw_config_alias of [run.GROUP], run.seeds, run.seeds_by_request, run.only, run.controls and sweep.KEY. */
 orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken);
 /* After all --set: a group with by_request that they have changed counts as requested, and loses that line. */

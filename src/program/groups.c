@@ -36,7 +36,7 @@ orw_status orw_groups_alias(const void *unused, orw_config *config, const char *
     if (!begins_with(key, "run.")) return orw_sweep_axis(config, origin, key, value, taken);
     const char *group = key + strlen("run."), *dot = strchr(group, '.');
     char section[KEY] = "run";
-    *taken = dot || orw_is_choice("only|seeds|controls", group);
+    *taken = dot || orw_is_choice("only|seeds|seeds_by_request|controls", group);
     if (!*taken) return ORW_OK;
     if (strcmp(group, "seeds") == 0) return orw_config_assign(config, origin, "sweep.seeds", value);
     if (dot) {
@@ -97,6 +97,8 @@ typedef struct group {
     const orw_config_line *head;
     int count, runs;
     bool by_request;
+    char seeds[ORW_FORMATTED]; /* run.seeds, and after them those of run.seeds_by_request that --run names */
+    int ordinary_seeds;        /* how many of the group's seeds are not by request */
     list lists[MOST_KEYS + 3]; /* the method, other keys, seed, alpha: the last one changes fastest */
 } group;
 
@@ -196,14 +198,44 @@ static orw_status read_by_request(const orw_config *groups, const char *section,
     return orw_error(ORW_ERR_INPUT, "%s: by_request: found '%.60s', expected true or false", line->origin, line->value);
 }
 
+static bool names_seed(const orw_config *config, long seed) {
+    char word[ORW_WANTED];
+    for (const char *wanted = orw_groups_wanted(config); orw_groups_next_wanted(&wanted, word);)
+        if (ends_with(word, ORW_FORMAT("-seed%ld", seed))) return true;
+    return false;
+}
+
+static bool has_seed(const char *seeds, long seed) {
+    for (const char *item = seeds; *item; item = end_of(item), item += *item != 0)
+        if (atol(item) == seed) return true;
+    return false;
+}
+
+static orw_status read_common_seeds(const orw_config *groups, group *found) {
+    const orw_config_line *more = orw_config_line_find(groups, "run", "seeds_by_request");
+    orw_format(found->seeds, "%s", orw_config_raw(groups, "sweep.seeds"));
+    found->ordinary_seeds = *found->seeds != 0;
+    for (const char *end = end_of(found->seeds); *end; end = end_of(end + 1)) found->ordinary_seeds++;
+    for (const char *item = more ? more->value : ""; *item; item = end_of(item), item += *item != 0) {
+        char *end;
+        const long seed = strtol(item, &end, 10);
+        if (end == item || seed < 0 || end + strspn(end, " \t") != end_of(item))
+            return orw_error(ORW_ERR_INPUT, "%s: run.seeds_by_request: found '%.60s', expected a list of seeds",
+                             more->origin, more->value);
+        if (names_seed(groups, seed) && !has_seed(found->seeds, seed))
+            orw_append(found->seeds, sizeof found->seeds, "%s%ld", *found->seeds ? "," : "", seed);
+    }
+    return ORW_OK;
+}
+
 static orw_status read_group(orw_config *groups, const orw_config_line *head, group *found) {
     const orw_config_line *method = orw_config_line_find(groups, head->section, "method"), *line;
     const orw_config_line *seed = orw_config_line_find(groups, head->section, "seed");
     const orw_config_line *alpha = orw_config_line_find(groups, head->section, "alpha");
-    const orw_config_line common = {
-        .name = "seed", .value = orw_config_raw(groups, "sweep.seeds"), .origin = "run.seeds"};
+    const orw_config_line common = {.name = "seed", .value = found->seeds, .origin = "run.seeds"};
     const orw_config_line zero = {.name = "alpha", .value = "0", .origin = head->origin};
-    *found = (group){.head = head, .runs = 1};
+    *found = (group){.head = head, .runs = 1, .ordinary_seeds = MOST_RUNS};
+    if (!seed) ORW_CALL(read_common_seeds(groups, found));
     ORW_CALL(read_by_request(groups, head->section, &found->by_request));
     if (method) ORW_CALL(add_list(groups, method, found));
     for (int i = 0; (line = orw_config_line_at(groups, i)); i++) {
@@ -265,9 +297,10 @@ bool orw_groups_names(const orw_config *config, const char *name) {
     return false;
 }
 
-static bool is_chosen(const orw_config *config, const orw_member *run) {
+/* The name of its group does not choose a run whose seed is by request. */
+static bool is_chosen(const orw_config *config, const orw_member *run, bool ordinary_seed) {
     if (!*orw_groups_wanted(config)) return !run->by_request;
-    return orw_groups_names(config, run->group) || orw_groups_names(config, run->path) ||
+    return (ordinary_seed && orw_groups_names(config, run->group)) || orw_groups_names(config, run->path) ||
            orw_groups_names(config, run->variant.name) || orw_groups_names(config, run->alias);
 }
 
@@ -282,6 +315,7 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     char label[256] = "", texts[MOST_KEYS + 1][KEY + VALUE] = {""};
     const char *overrides[MOST_KEYS + 2] = {texts[0]}, *method = of->lists[0].value;
     const list *seed = &of->lists[of->count - 2], *alpha = seed + 1;
+    const bool ordinary_seed = number / alpha->count % seed->count < of->ordinary_seeds;
     *run = (orw_member){.group = of->head->section + strlen("run."), .origin = of->head->origin};
     run->translated = is_older(of->head);
     for (int i = of->count - 1; i >= 0; number /= of->lists[i--].count)
@@ -305,7 +339,7 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     /* An alpha that has moved from [run.orw] to a group by request is still found as orw/alpha3-seed1. */
     if (run->by_request)
         orw_append(run->alias, sizeof run->alias, "%s/%s", made->setting, made->name + strlen(made->setting) + 1);
-    run->chosen = is_chosen(config, run);
+    run->chosen = is_chosen(config, run, ordinary_seed);
     return orw_dictionary_set(made->override, "run.group", "%s", run->group);
 }
 

@@ -24,6 +24,13 @@ is "$status $(tail -n +2 out/verdicts.tsv | cut -f 1,5 | xargs)" "0 Gains holds"
 like "$err" '^warning: .*line 3: .*b:0' "runs that are not there yet get a warning"
 like "$(cat out/report.html)" '>0.250 ± 0.002<' "it shows the user's figure"
 is "$(find out -name 'reward_vs_update*.svg')" "" "in place of the standard one of that name"
+mkdir -p tables/figures
+cp -R out/figures/data tables/figures
+cp -R out exported && mkdir exported/mine/runs
+"$ORW_ROOT/analysis/steps.pl" export --out exported
+cp exported/figures/data/mine/checks.tsv tables/figures/data/mine
+"$ORW_ROOT/analysis/steps.pl" judge --out tables 2> /dev/null
+is "$(cat tables/verdicts.tsv)" "$(cat out/verdicts.tsv)" "the exported tables bring their checks with them"
 
 figure() { printf 'name,kind,quantity,runs,value\n%s\n' "$1" > $figures && steps draw --only mine/x; }
 like "$(figure x,curves,reward_maen)" "not drawn: x: .*'reward_maen'" "a misspelt quantity is named"

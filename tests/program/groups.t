@@ -50,6 +50,11 @@ is "$("$BUILD/bin/target_image" "$ORW_ROOT/experiments/target_image/quick.conf" 
     awm/alpha0-seed1 "a group that --set defines takes no alpha from one by request"
 fails "by_request.*--run" "nothing but groups by request" "$program" request.conf --runs --set run.orw.by_request=true
 fails "by_request: found 'maybe'" "neither true nor false" "$program" request.conf --runs --set run.orw.by_request=maybe
+is "$(requested --set run.seeds_by_request=1,7,8)" orw/alpha0-seed1 "seeds by request are left out"
+is "$(requested --set run.seeds_by_request=1,7,8 --run raft,orw/alpha0-seed7,orw-alpha0-seed1)" "orw/alpha0-seed1 orw/alpha0-seed7 raft/alpha0-seed1" \
+    "--run names their runs, but a group does not bring them"
+fails "no group or run 'orw/alpha0-seed9'" "any other seed" "$program" request.conf --runs --set run.seeds_by_request=7 --run orw/alpha0-seed9
+fails "seeds_by_request: found '7 8'" "no list" "$program" request.conf --runs --set 'run.seeds_by_request=7 8'
 
 refused() { # refused LINES MESSAGE
     printf '%b\n' "$1" > bad.conf

@@ -8,6 +8,7 @@ package Repro::Export;
 #   runs/RUN/samples.tsv                   the final samples, where they are rows of a table
 #   others/RUN.tsv                         text_image: the evaluation on prompts that were never fine-tuned on
 #   base/metrics.tsv                       pre-training
+#   checks.tsv                             the configuration's own checks, so that they are published with its tables
 #   skipped.txt                            what could not be read
 
 use strict;
@@ -105,8 +106,9 @@ sub export_experiment {
     my ($orw, $out, $experiment) = @_;
     my ($results, $data, @skipped) = ("$out/$experiment", "$out/figures/data/$experiment");
     make_path("$data/base");
-    unlink "$data/base/metrics.tsv", map { "$data/$_.tsv" } @THEORY;
-    copy("$results/published/$_", "$data/$_") for grep { -f "$results/published/$_" } 'provenance.tsv', map { "$_.tsv" } @THEORY;
+    unlink "$data/base/metrics.tsv", map { "$data/$_.tsv" } 'checks', @THEORY;
+    copy("$results/published/$_", "$data/$_") for grep { -f "$results/published/$_" } map { "$_.tsv" } 'provenance', 'checks', @THEORY;
+    write_file("$data/checks.tsv", content_of("$results/experiment.checks.tsv")) if -f "$results/experiment.checks.tsv";
     export_runs($orw, $results, $data, \@skipped) if -d "$results/runs" && !-f "$results/results/run.h5";
     export_held_out($orw, $results, $data, \@skipped);
     if (-f "$results/base/run.h5") { eval { export_table($orw, "$results/base/run.h5", 'metrics', "$data/base") } // ($@ and push @skipped, $@) }

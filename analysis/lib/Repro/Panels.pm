@@ -42,9 +42,10 @@ sub over_seeds {
 
 sub key_rows { my @labels = @_; return (grep { length > 14 } @labels) ? @labels + 1 : int(@labels / 2) + 1 }
 
-# A quantity against the update, a line per setting. `paper` has the paper's final value for each selector, or -.
+# A quantity against the update, a line per setting that makes any. `paper` has the paper's final value for each selector, or -.
 sub curves {
-    my ($results, $data, $row, $name, @settings) = @_;
+    my ($results, $data, $row, $name, @all) = @_;
+    my @settings = grep { $_->{first}{method} ne 'best_of_n' } @all or return;
     my @files;
     for my $setting (@settings) {
         my %at;

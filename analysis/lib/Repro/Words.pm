@@ -74,10 +74,12 @@ sub labels_of {
     my $rivals = grep { $_->{method} !~ /\A(?:orw|offline|control)\z/ } @runs;
     my $alphas = uniq(map { $_->{alpha} } @runs) > 1 || !@keys;
     my $label = sub {
-        my ($run, @told) = @_;
+        my ($run, @keys) = @_;
+        my @told = grep { my ($owner) = /\A(\w+)\./; !$owner || $owner eq $run->{method} || !grep { $_->{method} eq $owner } @runs } @keys;
         my @words = map { my $text = $value->($run, $_); ($WORDS{$_} // "$_ = {}") =~ s/\{\}/$text/r } grep { $_ ne 'weight.tau' || !is_control($run) } @told;
         my $plain = $run->{method} =~ /\A(?:orw|control)\z/ && (!$rivals || is_control($run));
         my $alpha = number($run->{config}{'finetune.target_distance'}) ? "adaptive α from $run->{alpha}" : "α = $run->{alpha}";
+        return join ', ', 'best-of-N', @words if $run->{method} eq 'best_of_n';
         return join ', ', $plain ? () : $run->{method}, is_control($run) ? 'no reward' : (), $alphas ? $alpha : (), @words;
     };
     # Many keys may come with one change, as with another model: the last ones go while labels stay distinct.
