@@ -145,6 +145,11 @@ for value in base end gain relative; do printf 'C1\tx\tclaim\tp_even\t%s\torw:0\
 for value in difference ratio kept lead; do printf 'C1\tx\tclaim\tp_even\t%s\torw:0\toffline:0\n' $value; done >> values.tsv
 judge good --checks target_image=values.tsv
 is "$(awk -F '\t' '$2 == "p_even" { print $5 }' good/claims.tsv | xargs)" "0.5 0.995 0.495 1.99 0.095 1.106 1.238 0.0475" "every value function"
+# At a quarter of the way from reward 0 to 8, b's spread has fallen from 1 to 0.8. It never reaches 9.
+printf 'a orw 1 reward_mean:0:2:0 spread:1:0.9\na orw 2 reward_mean:0:9:0 spread:1:0.9\nb orw 0 reward_mean:0:8:0 spread:1:0.2:0\n' | world stopped mine
+printf 'claim,quantity,value,runs,against,test,bound\nKeeps more,spread,at_equal_reward,a:1 a:2,b:0,above,0\n' > stopped.csv
+judge stopped --checks mine=stopped.csv 2> /dev/null
+is "$(awk -F '\t' '$2 == "spread" { print $5, $9 }' stopped/claims.tsv | xargs)" "0.1 holds - not run" "a value at equal reward"
 # Equal shares of five even digits give 5; exp(-0.4 ln 0.4 - 0.6 ln 0.3) = 2.971. The odd digits' half of the base model does not count.
 digits even 'digit0:0.1:0.2:0 digit2:0.1:0.15:0 digit4:0.1:0.15:0 digit6:0.1:0:0 digit8:0.1:0:0 digit9:0.1:0.5:0'
 { echo "$head"; printf 'C1\tx\tclaim\teffective_even_digits\t%s\torw:0\n' base end; } > even.tsv

@@ -33,6 +33,9 @@ cp exported/figures/data/mine/checks.tsv tables/figures/data/mine
 is "$(cat tables/verdicts.tsv)" "$(cat out/verdicts.tsv)" "the exported tables bring their checks with them"
 
 figure() { printf 'name,kind,quantity,runs,value\n%s\n' "$1" > $figures && steps draw --only mine/x; }
+figure 'x,frontier,update reward_mean'
+is "$(tail -q -n +2 out/figures/data/mine/x*.dat | cut -f 1,2 | xargs)" "0 0 1 100 0.25 100" "a frontier has the path of α = 0, and the end of α = 1"
+exists out/figures/mine/x.svg "and is drawn"
 like "$(figure x,curves,reward_maen)" "not drawn: x: .*'reward_maen'" "a misspelt quantity is named"
 like "$(figure x,curves,reward_mean,b)" "not drawn: x: .* b$" "so are missing runs"
 like "$(figure x,alpha,reward_mean,a:0)" "not drawn: x: .*alpha" "and a kind that needs more of them"

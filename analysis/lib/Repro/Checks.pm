@@ -24,7 +24,7 @@ sub check_row {
     $expect->('role', scalar($row->{role} =~ /\A(?:claim|judge|drift|note)\z/), 'claim, judge, drift or note');
     return if $row->{role} eq 'note';
     $expect->('quantity', is_named($row->{quantity}) || !$known->{columns} || $known->{columns}{ $row->{quantity} }, 'a column of the evaluations, or a line of analysis/quantities.tsv');
-    $expect->('value', is_value($row->{value}), 'base, end, gain, relative, difference, ratio, kept or lead');
+    $expect->('value', is_value($row->{value}), 'base, end, gain, relative, difference, ratio, kept, lead or at_equal_reward');
     for my $column ('runs', takes_two($row->{value}) ? 'against' : ()) {
         my @selectors = split ' ', $row->{$column};
         $expect->($column, @selectors == 1 || @selectors && $column eq 'runs', 'GROUP:ALPHA');

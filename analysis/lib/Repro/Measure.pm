@@ -6,7 +6,7 @@ package Repro::Measure;
 use strict;
 use warnings;
 use Exporter 'import';
-use List::Util qw(max min sum uniq);
+use List::Util qw(first max min sum uniq);
 use Repro::Table qw(number);
 our @EXPORT_OK = qw(series missing_column is_named is_value takes_two values_of);
 
@@ -58,11 +58,23 @@ my %OF_ONE = (
     end => sub { $_[0][-1] },
     gain => \&gain,
     relative => sub { over($_[0][-1], $_[0][0]) });
-# Of x and the series y of the run that it is held against.
+
+# Where the rewards first reach this level, the series y, interpolated between two evaluations; undef if they never do.
+sub at_reward {
+    my ($level, $y, $rewards) = @_;
+    return if grep { !defined } $level, @$rewards;
+    my $i = first { $rewards->[$_] >= $level } 0 .. $#$rewards;
+    return defined $i ? $y->[0] : undef if !$i;
+    my $step = minus($y->[$i], $y->[ $i - 1 ]) // return;
+    return $y->[ $i - 1 ] + $step * ($level - $rewards->[ $i - 1 ]) / ($rewards->[$i] - $rewards->[ $i - 1 ]);
+}
+
+# Of x and the series y of the run that it is held against. The mean rewards of the two runs follow.
 my %OF_TWO = (
     difference => sub { minus($_[0][-1], $_[1][-1]) },
     ratio => sub { over($_[0][-1], $_[1][-1]) },
     kept => sub { over(gain($_[0]), gain($_[1])) },
+    at_equal_reward => sub { minus($_[0][-1], scalar at_reward($_[2][-1], $_[1], $_[3])) },
     lead => sub { minus(mean(@{ $_[0] }), mean(@{ $_[1] })) });
 
 sub is_value { return exists $OF_ONE{ $_[0] } || exists $OF_TWO{ $_[0] } }
@@ -73,7 +85,8 @@ sub values_of {
     my ($value, $quantity, @settings) = @_;
     my @seeds = grep { my $seed = $_; !grep { !$_->{by_seed}{$seed} } @settings } sort keys %{ $settings[0]{by_seed} };
     my $function = $OF_ONE{$value} // $OF_TWO{$value};
-    return map { my $seed = $_; scalar $function->(map { [ series($_->{by_seed}{$seed}, $quantity) ] } @settings) } @seeds;
+    my $series = sub { my ($seed, $of) = @_; map { [ series($_->{by_seed}{$seed}, $of) ] } @settings };
+    return map { scalar $function->($series->($_, $quantity), $value eq 'at_equal_reward' ? $series->($_, 'reward_mean') : ()) } @seeds;
 }
 
 1;

@@ -116,6 +116,27 @@ sub pairs {
             ycolumn => '2 ' x @files, xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
 }
 
+# Each evaluation of these is a result that one could have stopped at.
+sub can_stop { my ($run) = @_; return $run->{method} eq 'best_of_n' || $run->{method} eq 'orw' && $run->{alpha} == 0 && !is_control($run) }
+
+# The first quantity against the second, as means over seeds: the path of settings that can stop, and the end of the others.
+sub frontier {
+    my ($results, $data, $row, $name, @settings) = @_;
+    my ($y, $x) = split ' ', $row->{quantity};
+    my @files = map { "$name.$_.dat" } 1 .. @settings;
+    for my $s (0 .. $#settings) {
+        my @runs = values %{ $settings[$s]{by_seed} };
+        my ($across, $up) = map { my $quantity = $_; [ map { [ series($_, $quantity) ] } @runs ] } $x, $y;
+        my @shown = ((can_stop($settings[$s]{first}) ? 0 .. min(map { $#$_ } @$up) - 1 : ()), -1);
+        my $point = sub { my ($i) = @_; my @both = map { interval(map { $_->[$i] } @$_) } $across, $up; [ (map { $_->{mean} } @both), map { $_->{half} // 0 } @both ] };
+        write_numbers("$data/$files[$s]", [ $x, $y, "half_$x", "half_$y" ], map { $point->($_) } @shown);
+    }
+    my @labels = labels_of(@settings);
+    return { script => 'frontier.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . ' Lines begin at the base model, and have a small mark at each evaluation.',
+        set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@settings)),
+            xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
+}
+
 # The quantities at the end, a line per setting. `paper` has the paper's values for each selector, the base model's first.
 sub table {
     my ($results, $data, $row, $name, @settings) = @_;
@@ -189,7 +210,7 @@ sub best {
     return { table => "$name.dat", method => 'Of the final samples of all seeds.' . chosen_words(12, $sets->[0]) };
 }
 
-my %KINDS = (curves => \&curves, alpha => \&alpha, pairs => \&pairs, table => \&table, columns => \&columns, best => \&best);
+my %KINDS = (curves => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, table => \&table, columns => \&columns, best => \&best);
 
 sub is_kind { return $KINDS{ $_[0] } || $_[0] eq 'samples' || $_[0] =~ m{\A[a-z/]+\.gp\z} }
 

@@ -37,7 +37,9 @@ sub percent {
 sub grouped { my ($count) = @_; return scalar reverse(reverse(sprintf '%.0f', $count) =~ s/(\d{3})(?=\d)/$1,/gr) }
 
 # Words about images, where the samples are rows of a table.
-sub for_rows { return $_[0] =~ s/\bthe pixels across samples\b/the standardised columns/r =~ s/\breal images\b/test rows/r }
+sub for_rows {
+    return $_[0] =~ s/\b(?:the pixels across samples|the judge's features)\b/the standardised columns/r =~ s/\breal images\b/test rows/r;
+}
 
 # The data set `drawn` has no real images: words about them, for these runs.
 sub has_drawn_data { return scalar grep { ($_->{about}{'data.train'} // '') =~ /\Acifar10-drawn/ } @_ }
@@ -62,7 +64,7 @@ sub model_of {
 }
 
 my %WORDS = ('weight.tau' => 'τ = {}', 'even_digit.score' => '{} reward', 'weight.normalise' => 'weights: {}', 'finetune.rate' => 'learning rate {}',
-    'behaviour.refresh' => 'refresh every {}', reward => '{}', 'base.init' => '{}', 'reward.text' => '{}');
+    'behaviour.refresh' => 'refresh every {}', 'tilt.beta' => 'β = {}', reward => '{}', 'base.init' => '{}', 'reward.text' => '{}');
 
 # A label for each of the settings that stand in one figure: what tells them apart.
 sub labels_of {
