@@ -81,16 +81,22 @@ def samples(orw: str, conf: str, keys: configparser.ConfigParser) -> Iterator[tu
         out.unlink()
         return rows
 
+    def kept(run: str, seed: int) -> NDArray:
+        """Shuffled, since XFOIL judges the first ones."""
+        lines = output_of(orw, "export", "--rows", "-", folder / "runs" / run / "samples" / "final.h5").splitlines()
+        columns = Path("airfoils.csv").read_text().partition("\n")[0].count(",") + 1
+        return np.random.default_rng(seed).permutation(np.loadtxt(lines[1:], usecols=range(columns), dtype=np.float32))
+
     runs = [line.split()[3].split("-seed") for line in output_of(orw, "run", conf, "--out", ".", "--list").splitlines()[1:]]
     yield "data", 0, np.random.default_rng(0).permutation(np.loadtxt("airfoils.csv", delimiter=",", skiprows=1))
     for seed in sorted({int(seed) for _, seed in runs}):
         yield "base", seed, draw("base", seed, DRAWN)
-        if keys["top"]["reward"].endswith("surrogate.py"):
-            # As many reward calls as a run, and as the choice of `best` among its samples. Those kept stay in the order of drawing.
-            pool = draw("base", seed, keys.getint("finetune", "rounds") * keys.getint("finetune", "batch") + DRAWN)
-            yield "best-of-n", seed, pool[np.sort(np.argsort(-surrogate.reward(pool))[:DRAWN])]
     for source, number in runs:
-        yield source, int(number), draw(f"{source}-seed{number}", int(number), DRAWN)
+        run = f"{source}-seed{number}"
+        if source.startswith("best_of_n"):
+            yield "best-of-n", int(number), kept(run, int(number))
+        else:
+            yield source, int(number), draw(run, int(number), DRAWN)
 
 
 def summarise(seeds: pd.DataFrame) -> pd.DataFrame:
@@ -105,7 +111,7 @@ def summarise(seeds: pd.DataFrame) -> pd.DataFrame:
 
 def for_gnuplot(table: pd.DataFrame, first: dict[str, NDArray]) -> Iterator[str]:
     """$shapes: row and column of the figure, x, upper, lower. $labels: row, column, both scores, valid. $rows: row, title, means."""
-    shown = ["base", *sorted((source for source in first if source.startswith("orw-")), key=lambda source: -float(source.split("alpha")[1]))]
+    shown = ["base", *sorted((source for source in first if source.startswith("orw-alpha")), key=lambda source: -float(source.split("alpha")[1]))]
     blocks: dict[str, list[str]] = {"shapes": [], "labels": [], "rows": []}
     for i, source in enumerate(shown):
         rows, means = first[source][:SHOWN], table.loc[source]

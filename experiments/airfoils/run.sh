@@ -63,4 +63,5 @@ fi
 "$orw" run "$here/$conf.conf" --out . --jobs "$ranks"
 venv/bin/python code/judge.py "$orw" "$here/$conf.conf"
 (cd $name && gnuplot "$here/airfoils.gp")
-printf '\n%s: results.tsv, seeds.tsv, airfoils.png\n' "$out/$name"
+"$orw" report . --quiet
+printf '\n%s: results.tsv, seeds.tsv, airfoils.png\n%s/report.html: checks and curves\n' "$out/$name" "$out"

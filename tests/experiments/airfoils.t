@@ -13,7 +13,7 @@ fails "xfoil: not found.*apt-get install xfoil" "without XFOIL it says how to ge
 is "$(find . -name out)" "" "before it writes anything"
 
 runs() { "$BUILD/bin/orw" run "$from/$1.conf" --runs | wc -l; }
-is "$(runs airfoils) $(runs xfoil)" "12 1" "three alphas and offline have three seeds each; XFOIL rewards one run"
+is "$(runs airfoils) $(runs xfoil)" "117 1" "nine settings have 13 seeds each; XFOIL rewards one run"
 
 if ! has_python numpy; then
     skip "the shapes need NumPy (scripts/dev/python.sh)"
