@@ -12,7 +12,7 @@ use Repro::Controls qw(control_of is_control);
 use Repro::Measure qw(values_of);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(read_table);
-use Repro::Words qw(for_drawn labels_of percent short with_interval);
+use Repro::Words qw(for_drawn labels_of percent runs_of short with_interval);
 our @EXPORT_OK = qw(has_enough_seeds control_sentence short_look summary_lines);
 
 sub seeds_of { my ($setting) = @_; return scalar keys %{ $setting->{by_seed} } }
@@ -56,11 +56,19 @@ sub short_look {
         $seeds == 1 ? 'One seed gives' : 'Two seeds give';
 }
 
+# The first check that leaves a verdict inconclusive; else nothing.
+sub open_sentence {
+    my ($results, $verdict) = @_;
+    my $check = first { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $verdict->{verdict} eq 'inconclusive' ? @{ $verdict->{checks} } : () or return;
+    my $words = ($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity};
+    return sprintf 'A check is open: %s (%s, %s) is %s, and has to be %s %s.', $words, $check->{value}, runs_of($check), with_interval($check), @$check{qw(test bound)};
+}
+
 sub verdict_lines {
     my ($results, $verdict) = @_;
     my $remarks = join '; ', $verdict->{changes} || (), has_enough_seeds($verdict) ? () : 'too few seeds';
     return (sprintf('%-4s %s (%s): %s%s', @$verdict{qw(claim title experiment verdict)}, $remarks ? " ($remarks)" : ''),
-        map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), control_sentence($results, $verdict, 'claim'));
+        map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'));
 }
 
 sub summary_lines {
