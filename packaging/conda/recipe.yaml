@@ -44,6 +44,10 @@ requirements:
     - zlib
     - libzip
     - python
+    # These hold Python and HDF5 to versions that the packages of `run` exist for.
+    - h5py
+    - pandas
+    - python-xxhash
   # The other libraries of host add themselves.
   run:
     - openblas
