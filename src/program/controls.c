@@ -17,9 +17,10 @@ static const char *control_method(const char *method) {
     return orw_is_choice("offline|trajectory", method) ? method : "orw";
 }
 
-static bool is_control(const orw_member *run) {
+/* A control needs none, nor does a run that trains nothing. */
+static bool needs_no_control(const orw_member *run) {
     const char *method = orw_config_text(run->variant.config, "run.method");
-    if (strcmp(method, "control") == 0) return true;
+    if (orw_is_choice("control|best_of_n", method)) return true;
     return strcmp(method, control_method(method)) == 0 && orw_config_real(run->variant.config, "weight.tau") == 0;
 }
 
@@ -62,9 +63,10 @@ typedef struct walk {
 
 /* A group brings its controls. A single run does not, since a line of --runs must select one run. */
 static bool is_needed(const orw_config *config, const orw_member *run, const orw_member *control) {
+    const bool named = orw_groups_names(config, control->path) || orw_groups_names(config, control->name);
+    if (named || run->seed_by_request) return named;
     if (!run->by_request && (!*orw_groups_wanted(config) || orw_groups_names(config, control->group))) return true;
-    return orw_groups_names(config, run->group) || orw_groups_names(config, control->path) ||
-           orw_groups_names(config, control->name);
+    return orw_groups_names(config, run->group);
 }
 
 static void clear_member(orw_member *run) {
@@ -74,7 +76,7 @@ static void clear_member(orw_member *run) {
 static orw_status note_control(void *context, const orw_member *run) {
     const walk *self = context;
     ORW_LOCAL(clear_member) orw_member control = {0};
-    if (is_control(run)) return ORW_OK;
+    if (needs_no_control(run)) return ORW_OK;
     ORW_CALL(make_control(self->config, run, &control));
     if (!is_needed(self->config, run, &control)) return ORW_OK;
     return orw_dictionary_set(self->needed, VARIANT_DIGEST(&control.variant), "yes");
@@ -92,7 +94,7 @@ static orw_status visit_run(void *context, const orw_member *found) {
 static orw_status visit_control(void *context, const orw_member *run) {
     const walk *self = context;
     ORW_LOCAL(clear_member) orw_member control = {0};
-    if (is_control(run)) return ORW_OK;
+    if (needs_no_control(run)) return ORW_OK;
     ORW_CALL(make_control(self->config, run, &control));
     control.by_request = true; /* so that it is only a name unless it is chosen, which happens once */
     strcpy(control.alias, control.path);

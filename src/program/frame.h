@@ -28,6 +28,7 @@ typedef struct orw_member {
     char keys[2048];            /* what the group sets besides: "orw weight.tau=1000000" */
     bool chosen;                /* by --run */
     bool by_request;            /* its group runs only where --run names it */
+    bool seed_by_request;       /* --run has to name the run itself, not its group */
     bool translated;            /* its group stands for sweep.* or also.* */
     orw_variant variant;
 } orw_member;

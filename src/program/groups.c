@@ -297,10 +297,9 @@ bool orw_groups_names(const orw_config *config, const char *name) {
     return false;
 }
 
-/* The name of its group does not choose a run whose seed is by request. */
-static bool is_chosen(const orw_config *config, const orw_member *run, bool ordinary_seed) {
+static bool is_chosen(const orw_config *config, const orw_member *run) {
     if (!*orw_groups_wanted(config)) return !run->by_request;
-    return (ordinary_seed && orw_groups_names(config, run->group)) || orw_groups_names(config, run->path) ||
+    return (!run->seed_by_request && orw_groups_names(config, run->group)) || orw_groups_names(config, run->path) ||
            orw_groups_names(config, run->variant.name) || orw_groups_names(config, run->alias);
 }
 
@@ -315,9 +314,9 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     char label[256] = "", texts[MOST_KEYS + 1][KEY + VALUE] = {""};
     const char *overrides[MOST_KEYS + 2] = {texts[0]}, *method = of->lists[0].value;
     const list *seed = &of->lists[of->count - 2], *alpha = seed + 1;
-    const bool ordinary_seed = number / alpha->count % seed->count < of->ordinary_seeds;
     *run = (orw_member){.group = of->head->section + strlen("run."), .origin = of->head->origin};
     run->translated = is_older(of->head);
+    run->seed_by_request = number / alpha->count % seed->count >= of->ordinary_seeds;
     for (int i = of->count - 1; i >= 0; number /= of->lists[i--].count)
         ORW_CALL(take_item(&of->lists[i], number % of->lists[i].count));
     if (of->lists[0].count > 1) orw_append(run->name, sizeof run->name, "%s-", method);
@@ -339,7 +338,7 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     /* An alpha that has moved from [run.orw] to a group by request is still found as orw/alpha3-seed1. */
     if (run->by_request)
         orw_append(run->alias, sizeof run->alias, "%s/%s", made->setting, made->name + strlen(made->setting) + 1);
-    run->chosen = is_chosen(config, run, ordinary_seed);
+    run->chosen = is_chosen(config, run);
     return orw_dictionary_set(made->override, "run.group", "%s", run->group);
 }
 

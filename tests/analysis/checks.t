@@ -38,7 +38,7 @@ like "$(of good C2 verdict changes beside)" \
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
 digits open watched_p_even:0.5:0.98
-like "$("$steps" summary --out open | sed -n 3p)" 'open: p(even) .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
+like "$("$steps" summary --out open | sed -n 3p)" 'threshold: p(even), .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
 
 # summary CONTROL [SEEDS]: of runs whose files shrink from 800 to 600 bytes, and without a reward to CONTROL.
 summary() {

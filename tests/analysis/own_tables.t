@@ -31,6 +31,7 @@ cp -R out exported && mkdir exported/mine/runs
 cp exported/figures/data/mine/checks.tsv tables/figures/data/mine
 "$ORW_ROOT/analysis/steps.pl" judge --out tables 2> /dev/null
 is "$(cat tables/verdicts.tsv)" "$(cat out/verdicts.tsv)" "the exported tables bring their checks with them"
+like "$(bash -c '. "$ORW_ROOT/scripts/published.sh" && measured_tables tables/figures/data/mine')" '^checks.tsv$' "which are published"
 
 figure() { printf 'name,kind,quantity,runs,value\n%s\n' "$1" > $figures && steps draw --only mine/x; }
 figure 'x,frontier,update reward_mean'

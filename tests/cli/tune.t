@@ -34,6 +34,8 @@ sed -n 3,34p calls > before
 tail -n 32 calls > after
 mean() { awk '{ sum += $1 } END { printf "%.4g", sum / NR }' "$1"; }
 is "$(summary 'mean reward')" "$(mean before) before, $(mean after) after" "the summary has the reward's own sign and values"
+error() { awk '{ s += $1; q += $1 * $1 } END { printf "%.2g", sqrt((q - s * s / NR) / (NR - 1) / NR) }' "$1"; }
+like "$out" "standard errors $(error before) and $(error after), from 32 and 32" "with their standard errors"
 wins=$(awk 'NR == FNR { b[NR] = $1; next } { for (i in b) w += ($1 < b[i]) + ($1 == b[i]) / 2 } END { printf "%.0f", 100 * w / 32 / 32 }' before after)
 like "$(summary 'win rate')" " $wins%" "the win rate is that of all pairs"
 run test "$wins" -gt 60
@@ -89,6 +91,7 @@ like "$("$orw" info results/beams/samples.h5)" 'rows.*1000' "and there are fresh
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1 --control"
 logged=$("$orw" export results/beams/tune/runs/orw-tau0-*/run.h5 evaluation | awk 'END { printf "%.4g", $5 }')
 like "$(summary control)" "^mean reward $logged after" "--control adds the control's own mean reward"
+like "$err" '^cost: at most 60 reward calls for the control' "and tells its cost"
 
 "$orw" export --images 'photos/' sprites:1:40 2> /dev/null
 cp mine.py "it's #1.py"

@@ -53,6 +53,8 @@ fails "by_request: found 'maybe'" "neither true nor false" "$program" request.co
 is "$(requested --set run.seeds_by_request=1,7,8)" orw/alpha0-seed1 "seeds by request are left out"
 is "$(requested --set run.seeds_by_request=1,7,8 --run raft,orw/alpha0-seed7,orw-alpha0-seed1)" "orw/alpha0-seed1 orw/alpha0-seed7 raft/alpha0-seed1" \
     "--run names their runs, but a group does not bring them"
+is "$(requested --set run.seeds_by_request=7 --run orw,raft/alpha0-seed7 --control)" "orw/alpha0-seed1 raft/alpha0-seed7 no-reward/orw-tau0-alpha0-seed1" \
+    "nor their controls"
 fails "no group or run 'orw/alpha0-seed9'" "any other seed" "$program" request.conf --runs --set run.seeds_by_request=7 --run orw/alpha0-seed9
 fails "seeds_by_request: found '7 8'" "no list" "$program" request.conf --runs --set 'run.seeds_by_request=7 8'
 

@@ -36,7 +36,7 @@ sub differ_in_reward_only {
 # Nothing where the experiment has none.
 sub control_of {
     my ($experiment, $setting) = @_;
-    return if is_control($setting->{first});
+    return if is_control($setting->{first}) || $setting->{first}{method} eq 'best_of_n';
     return (first { is_control($_->{first}) && differ_in_reward_only($setting->{first}, $_->{first}) } @{ $experiment->{settings} }) // ();
 }
 

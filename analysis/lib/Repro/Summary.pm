@@ -12,7 +12,7 @@ use Repro::Controls qw(control_of is_control);
 use Repro::Measure qw(values_of);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(read_table);
-use Repro::Words qw(for_drawn labels_of percent runs_of short with_interval);
+use Repro::Words qw(for_drawn labels_of percent short with_interval);
 our @EXPORT_OK = qw(has_enough_seeds control_sentence short_look summary_lines);
 
 sub seeds_of { my ($setting) = @_; return scalar keys %{ $setting->{by_seed} } }
@@ -61,7 +61,8 @@ sub open_sentence {
     my ($results, $verdict) = @_;
     my $check = first { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $verdict->{verdict} eq 'inconclusive' ? @{ $verdict->{checks} } : () or return;
     my $words = ($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity};
-    return sprintf 'A check is open: %s (%s, %s) is %s, and has to be %s %s.', $words, $check->{value}, runs_of($check), with_interval($check), @$check{qw(test bound)};
+    return sprintf 'One interval contains its threshold: %s%s, %s, is %s, and should be %s %s.', $check->{value} eq 'end' ? '' : "$check->{value} in ", $words,
+        join(' against ', labels_of(@{ $check->{settings} })), with_interval($check), @$check{qw(test bound)};
 }
 
 sub verdict_lines {

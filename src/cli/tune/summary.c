@@ -53,6 +53,10 @@ static bool beats_chance(const rewards *before, const rewards *after) {
     return win_rate(before, after) >= 0.5 + 2 * sqrt((m + n + 1) / (12 * m * n));
 }
 
+static double standard_error(const rewards *of) {
+    return gsl_stats_float_sd(of->values, 1, of->count) / sqrt((double)of->count);
+}
+
 static void print_change(const char *name, double before, double after) {
     int digits = 4;
     while (digits < 8 && before != after && fabs(after - before) < fabs(before) * pow(10, 2 - digits)) digits++;
@@ -67,6 +71,9 @@ static void print_rewards(const rewards *before, const rewards *after, double si
     }
     print_change("mean reward", sign * gsl_stats_float_mean(before->values, 1, m),
                  sign * gsl_stats_float_mean(after->values, 1, n));
+    if (m > 1 && n > 1)
+        printf("%-15sstandard errors %.2g and %.2g, from %zu and %zu samples\n", "", standard_error(before),
+               standard_error(after), m, n);
     print_change("median reward", sign * gsl_stats_float_median_from_sorted_data(before->values, 1, m),
                  sign * gsl_stats_float_median_from_sorted_data(after->values, 1, n));
     printf("%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n", "win rate",

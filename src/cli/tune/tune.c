@@ -71,6 +71,7 @@ static orw_status read_plan(char *text, const char *out, tune_run *run) {
                          "orw tune: expected one run, with one --alpha and one --seed; `orw run` makes several");
     snprintf(run->folder, sizeof run->folder, "%s/%s/runs/%s", out, table.experiment, table.jobs[1].folder);
     if (has_control) snprintf(run->control, sizeof run->control, "%s/%s/runs/%s", out, table.experiment, last->folder);
+    run->control_left = has_control && last->state != ORW_JOB_COMPLETE;
     run->complete = table.jobs[1].state == ORW_JOB_COMPLETE;
     run->resumed = table.jobs[1].state == ORW_JOB_INTERRUPTED;
     for (const orw_job *job = table.jobs; job < table.jobs + 2; job++) {
@@ -172,6 +173,9 @@ static int tune(const tune_request *request, tune_settings *settings) {
     if (status == 0) status = find_run(request, settings, &run);
     if (status == 0 && !run.complete && !run.resumed) status = find_shorter_run(request, settings, &run);
     if (status == 0 && !run.complete) print_cost(request, settings, &run);
+    if (status == 0 && run.complete && run.control_left)
+        orw_log("cost: at most %ld reward calls for the control, and as much time as the finished run",
+                settings->calls);
     if (status == 0) status = configure_and_run(request, settings, &run);
     if (status != 0 || request->prepare) return status;
     status = orw_tune_write_outputs(request, settings, &run);

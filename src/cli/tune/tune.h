@@ -33,8 +33,9 @@ typedef struct tune_run {
     char folder[ORW_OUTPUT];  /* its results */
     char control[ORW_OUTPUT]; /* those of its control; empty: it has none */
     bool complete;
-    bool resumed;  /* it starts from a checkpoint, or from the end of a shorter run */
-    orw_cost cost; /* of the jobs that are not complete; 0 seconds: unknown */
+    bool control_left; /* the control is not complete */
+    bool resumed;      /* it starts from a checkpoint, or from the end of a shorter run */
+    orw_cost cost;     /* of the jobs that are not complete; 0 seconds: unknown */
 } tune_run;
 
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
