@@ -21,9 +21,6 @@ bool orw_keeps_best(const orw_method *method) {
 
 orw_status orw_best_check(const orw_config *config, const orw_method *method, int prompts) {
     if (!orw_keeps_best(method)) return ORW_OK;
-    if (method->alpha != 0)
-        return orw_error(ORW_ERR_INPUT, "best_of_n: alpha: found %g, expected 0, since nothing is trained",
-                         method->alpha);
     if (prompts > 1)
         return orw_error(ORW_ERR_INPUT, "best_of_n: found %d classes or prompts, expected at most one", prompts);
     if (orw_budget_calls(config))

@@ -232,10 +232,10 @@ static orw_status read_group(orw_config *groups, const orw_config_line *head, gr
     const orw_config_line *method = orw_config_line_find(groups, head->section, "method"), *line;
     const orw_config_line *seed = orw_config_line_find(groups, head->section, "seed");
     const orw_config_line *alpha = orw_config_line_find(groups, head->section, "alpha");
-    const orw_config_line common = {.name = "seed", .value = found->seeds, .origin = "run.seeds"};
     const orw_config_line zero = {.name = "alpha", .value = "0", .origin = head->origin};
     *found = (group){.head = head, .runs = 1, .ordinary_seeds = MOST_RUNS};
     if (!seed) ORW_CALL(read_common_seeds(groups, found));
+    const orw_config_line common = {.name = "seed", .value = found->seeds, .origin = "run.seeds"};
     ORW_CALL(read_by_request(groups, head->section, &found->by_request));
     if (method) ORW_CALL(add_list(groups, method, found));
     for (int i = 0; (line = orw_config_line_at(groups, i)); i++) {

@@ -131,7 +131,7 @@ is "$status $("$ORW_ROOT/scripts/same-results.sh" one killed 2>&1)" "0 " "on thr
 methods=$("$orw" run my.conf --print-config | sed -n '/^\[sweep\]/,/^seeds/s/ =$//p' | paste -sd ,)
 run "$orw" run my.conf --out one --set "run.main.method=$methods" --set sampler.kind=sde --set ddpo.clip=0.1 --set finetune.rounds=1 \
     --set evaluate.count=8
-is "$status $(find one -path '*-seed1/policy.h5' | wc -l | tr -d ' ')" "0 16" "every method runs" || tap_show stderr "$err"
+is "$status $(find one -path '*-seed1/policy.h5' | wc -l | tr -d ' ')" "0 17" "every method runs" || tap_show stderr "$err"
 printf '[run.fewer]\nmethod = raft\nseed = 1\ndata.drop = flange_mm\n' | cat examples/table.conf - | sed 's/^updates = .*/updates = 2/' > groups.conf
 printf 'import os\ndef reward(x):\n    assert len(os.environ["ORW_COLUMNS"].split()) == x.shape[1]\n    return x[:, 0]\n' > first.py
 run "$orw" run groups.conf --out groups --set reward=python:first.py --set finetune.rounds=1 --set evaluate.count=8

@@ -35,6 +35,5 @@ is "$(grep -c 'goes on at round 3' tap.err) $("$orw" export "resumed/$folder/run
     "it resumes on three ranks with the same evaluations"
 
 is "$(best --runs --control | wc -l)" 1 "it needs no control"
-fails 'best_of_n: alpha' "alpha has no meaning" best --out refused --set run.main.alpha=0.3
 fails 'best_of_n: found 10 classes' "the best would all be of one class" best --out refused --set base.init=photos
 done_testing
