@@ -2,6 +2,7 @@
  * place of fresh ones. */
 #include "best.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -9,20 +10,17 @@
 
 struct orw_best {
     int capacity;
-    int64_t count;
     int64_t rounds; /* that were added: one that failed afterwards is repeated, and must not count twice */
     float *x;       /* [capacity, D], behind the rewards */
-    float reward[]; /* [capacity] */
+    float reward[]; /* [capacity]; -infinity: the place is free */
 };
 
 bool orw_keeps_best(const orw_method *method) {
     return strcmp(method->name, orw_method_best_of_n.name) == 0;
 }
 
-orw_status orw_best_check(const orw_config *config, const orw_method *method, int prompts) {
+orw_status orw_best_check(const orw_config *config, const orw_method *method) {
     if (!orw_keeps_best(method)) return ORW_OK;
-    if (prompts > 1)
-        return orw_error(ORW_ERR_INPUT, "best_of_n: found %d classes or prompts, expected at most one", prompts);
     if (orw_budget_calls(config))
         return orw_error(ORW_ERR_INPUT, "finetune.calls: found a budget for best_of_n, expected finetune.rounds");
     return ORW_OK;
@@ -36,16 +34,15 @@ orw_status orw_best_open(orw_finetune_state *state) {
     if (!best) return orw_error(ORW_ERR_SYSTEM, "no memory to keep %d samples", capacity);
     best->capacity = capacity;
     best->x = best->reward + capacity;
-    ORW_CALL(orw_checkpoint_add_integers(state->work.checkpoint, "best_count", &best->count, 1));
+    for (int k = 0; k < capacity; k++) best->reward[k] = -INFINITY;
     ORW_CALL(orw_checkpoint_add_integers(state->work.checkpoint, "best_rounds", &best->rounds, 1));
     return orw_checkpoint_add_floats(state->work.checkpoint, "best", best->reward, numbers);
 }
 
-/* A free place, or else that of the worst sample. */
-static int next_place(const orw_best *best) {
-    if (best->count < best->capacity) return (int)best->count;
-    int worst = 0;
-    for (int k = 1; k < best->capacity; k++)
+/* An evaluation's samples take the conditions in turn: of the places of this one, that with the lowest reward. */
+static int worst_place(const orw_best *best, int condition, int conditions) {
+    int worst = condition;
+    for (int k = condition; k < best->capacity; k += conditions)
         if (best->reward[k] < best->reward[worst]) worst = k;
     return worst;
 }
@@ -53,15 +50,13 @@ static int next_place(const orw_best *best) {
 void orw_best_add(orw_finetune_state *state) {
     orw_best *best = state->best;
     const orw_batch *batch = state->batch;
+    const int conditions = state->setup->conditions.count > 0 ? state->setup->conditions.count : 1;
     if (best->rounds > state->round) return;
-    int place = next_place(best);
     for (int i = 0; i < batch->plan.batch; i++) {
-        const bool full = best->count == best->capacity;
-        if (batch->left_out[i] || (full && batch->reward[i] <= best->reward[place])) continue;
+        const int place = worst_place(best, (batch->turn + i) % conditions, conditions);
+        if (batch->left_out[i] || place >= best->capacity || batch->reward[i] <= best->reward[place]) continue;
         best->reward[place] = batch->reward[i];
         memcpy(best->x + (size_t)place * batch->D, orw_sample_at(&state->samples, i), batch->D * sizeof(float));
-        best->count += !full;
-        place = next_place(best);
     }
     best->rounds = state->round + 1;
 }
@@ -69,5 +64,5 @@ void orw_best_add(orw_finetune_state *state) {
 void orw_best_give(const orw_finetune_state *state, orw_sample_set *set) {
     if (!state->best) return;
     set->given = state->best->x;
-    set->given_count = (int)state->best->count;
+    set->given_reward = state->best->reward;
 }

@@ -1,4 +1,5 @@
 /* draw.c - x1 ~ q: a batch of samples from a policy, piece by piece. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,6 +21,10 @@ typedef struct drawing {
     bool clamp;
 } drawing;
 
+static bool is_given(const orw_sample_set *set, int i) {
+    return set->given && isfinite(set->given_reward[i]);
+}
+
 static orw_status draw_piece(void *context, int first, int count) {
     const drawing *self = context;
     const orw_sample_set *set = self->set;
@@ -33,11 +38,14 @@ static orw_status draw_piece(void *context, int first, int count) {
     rollout.x = orw_sample_at(set, first);
     rollout.round = round;
     orw_draw_noise(self->seed, set->purpose, round, first, count, batch->D, stream, rollout.x);
-    const int given = set->given_count - first < count ? set->given_count - first : count;
+    int given = 0;
+    for (int j = 0; j < count; j++) given += is_given(set, first + j);
     if (given < count)
         ORW_CALL(self->sampler->draw(self->sampler, set->policy, set->tape, stream, orw_sample_conditions(set, first),
                                      &rollout, &evaluations));
-    if (given > 0) memcpy(rollout.x, set->given + (size_t)first * batch->D, (size_t)given * batch->D * sizeof(float));
+    for (int i = first; i < first + count; i++)
+        if (is_given(set, i))
+            memcpy(orw_sample_at(set, i), set->given + (size_t)i * batch->D, batch->D * sizeof(float));
     if (set->steps) orw_rollouts_store(set, &rollout, first);
     if (self->clamp) orw_clamp_samples((size_t)count * batch->D, rollout.x);
     for (int j = 0; j < count; j++) {

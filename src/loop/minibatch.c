@@ -73,7 +73,7 @@ static int size_asked(const orw_config *config) {
 orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
     const int count = size_asked(config);
     ORW_CALL(orw_adapt_check(config, method)); /* programs check all of the loop's keys by this function */
-    ORW_CALL(orw_best_check(config, method, prompts));
+    ORW_CALL(orw_best_check(config, method));
     ORW_CALL(orw_budget_check(config, method));
     if (count) ORW_CALL(check(method, plan, count, orw_asks_for(config, "finetune.replay")));
     return orw_asks_for(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;

@@ -35,9 +35,9 @@ typedef struct orw_sample_set {
     /* Each number is set by one rank, and is 0 on the others until it is merged. */
     float *ledger;
     size_t ledger_size;
-    bool blanked;       /* samples that are left out may have become zeros */
-    const float *given; /* [given_count, D], borrowed: the first samples are these, not drawn ones */
-    int given_count;
+    bool blanked; /* samples that are left out may have become zeros */
+    /* [count, D] and [count], borrowed, or NULL: those with a finite reward take the place of drawn samples. */
+    const float *given, *given_reward;
     /* What was drawn: with the place's identity, it tells whether saved samples are these. */
     const orw_field *policy;
     orw_purpose purpose;

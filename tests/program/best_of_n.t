@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# best_of_n.t - the baseline without training: its evaluations against the samples of its rounds, resuming on other ranks, and refusals.
+# best_of_n.t - the baseline without training: its evaluations against the samples of its rounds, resuming on other ranks, and classes.
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw launcher=''
 best() {
@@ -35,5 +35,14 @@ is "$(grep -c 'goes on at round 3' tap.err) $("$orw" export "resumed/$folder/run
     "it resumes on three ranks with the same evaluations"
 
 is "$(best --runs --control | wc -l)" 1 "it needs no control"
-fails 'best_of_n: found 10 classes' "the best would all be of one class" best --out refused --set base.init=photos
+
+# Batches of 12 begin at another of the ten classes in each round.
+run best --out classes --set base.init=photos --set finetune.batch=12 --set finetune.rounds=3 --set evaluate.count=10 --set evaluate.every=3
+best_of_each() {
+    for file; do "$orw" export "$file" samples; done |
+        awk '/^#/ { for (i = 2; i <= NF; i++) at[$i] = i - 1; next } { c = $NF; r = $at["reward"]; if (!(c in top) || r > top[c]) top[c] = r }
+            END { for (c in top) print c, top[c] }' | sort
+}
+is "$(best_of_each "classes/$folder/samples/final.h5" | tee kept | wc -l) $(cat kept)" "10 $(best_of_each "classes/$folder"/samples/round-*.h5)" \
+    "each class keeps its own best sample"
 done_testing
