@@ -152,6 +152,18 @@ printf 'a orw 1 reward_mean:0:2:0 spread:1:0.9\na orw 2 reward_mean:0:9:0 spread
 printf 'claim,quantity,value,runs,against,test,bound\nKeeps more,spread,at_equal_reward,a:1 a:2,b:0,above,0\n' > stopped.csv
 judge stopped --checks mine=stopped.csv 2> /dev/null
 is "$(awk -F '\t' '$2 == "spread" { print $5, $9 }' stopped/claims.tsv | xargs)" "0.1 holds - not run" "a value at equal reward"
+world swept mine <<END
+a orw 0 finetune.rate=0.001 solver.kind=euler spread:1:1
+b orw 0 finetune.rate=0.01 solver.kind=euler spread:1:2
+c orw 0 finetune.rate=0.001 solver.kind=abm spread:1:4
+END
+sed -i 's/^run.group\t.*/run.group\tall/' swept/figures/data/mine/runs/*/provenance.tsv
+printf 'claim,quantity,value,runs,test,bound\nA,spread,end,%s,,\n' 'all/finetune.rate=1e-3:0 all/solver.kind=euler/finetune.rate=1e-2 all/no.key=1' > swept.csv
+judge swept --checks mine=swept.csv 2> /dev/null
+is "$(awk -F '\t' '$2 == "spread" { print $5 }' swept/claims.tsv | xargs)" "1 4 2 -" "keys pick settings from a group"
+sed -i 's/no.key=1/rate0.01/' swept.csv
+run judge swept --checks mine=swept.csv
+like "$status $err" "^2 .*line 2: runs: .*expected GROUP/KEY=VALUE:ALPHA" "a key needs its value"
 # Equal shares of five even digits give 5; exp(-0.4 ln 0.4 - 0.6 ln 0.3) = 2.971. The odd digits' half of the base model does not count.
 digits even 'digit0:0.1:0.2:0 digit2:0.1:0.15:0 digit4:0.1:0.15:0 digit6:0.1:0:0 digit8:0.1:0:0 digit9:0.1:0.5:0'
 { echo "$head"; printf 'C1\tx\tclaim\teffective_even_digits\t%s\torw:0\n' base end; } > even.tsv

@@ -8,7 +8,7 @@ use Exporter 'import';
 use List::Util qw(uniq);
 use Repro::Controls qw(is_added_control);
 use Repro::Measure qw(is_named is_value missing_column takes_two values_of);
-use Repro::Runs qw(select_settings uses_paper_loss);
+use Repro::Runs qw(parse_selector select_settings uses_paper_loss);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_with_defaults refuse);
 our @EXPORT_OK = qw(read_checks evaluate evaluate_row own_checks);
@@ -29,7 +29,8 @@ sub check_row {
         my @selectors = split ' ', $row->{$column};
         $expect->($column, @selectors == 1 || @selectors && $column eq 'runs', 'GROUP:ALPHA');
         for (@selectors) {
-            my ($group, $alpha) = split /:/, $_, 2;
+            my ($group, $alpha, @conditions) = parse_selector($_);
+            $expect->($column, !grep({ !/\A[\w.]+=./ } @conditions), 'GROUP/KEY=VALUE:ALPHA');
             $expect->($column, defined number($alpha // 0), 'GROUP:ALPHA, with a number');
             refuse($row, "$column: found the group '$group', expected one that a profile of the experiment or a run has") if $known->{groups} && !$known->{groups}{$group};
         }

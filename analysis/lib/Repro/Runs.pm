@@ -9,7 +9,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use Repro::Table qw(content_of number read_pairs read_table);
-our @EXPORT_OK = qw(read_experiment select_settings uses_paper_loss);
+our @EXPORT_OK = qw(parse_selector read_experiment select_settings uses_paper_loss);
 
 sub read_config {
     my ($text) = @_;
@@ -128,12 +128,28 @@ sub read_experiment {
     return { name => $name, data => $data, settings => [ settings_of(@runs) ], left_out => \@left_out, incomplete => scalar grep { $_->{complete} ne 'yes' } @listed };
 }
 
-# The settings that GROUP:ALPHA names; without ALPHA those of every alpha, and of * all. Where GROUP has none, those of GROUP-w2,
+# The group, the alpha and the KEY=VALUE conditions of GROUP/KEY=VALUE/..:ALPHA.
+sub parse_selector {
+    my ($selector) = @_;
+    my ($path, $alpha) = split /:/, $selector, 2;
+    my ($group, @conditions) = split m{/}, $path // '', -1;
+    return ($group // '', $alpha, @conditions);
+}
+
+sub meets {
+    my ($run, $condition) = @_;
+    my ($key, $wanted) = split /=/, $condition, 2;
+    my $found = $run->{config}{ $key // '' };
+    return defined $found && defined $wanted && (number($found) // $found) eq (number($wanted) // $wanted);
+}
+
+# The settings that a selector names; without ALPHA those of every alpha, and of * all. Where GROUP has none, those of GROUP-w2,
 # which holds the runs with alpha > 0 where they have a learning rate of their own.
 sub select_settings {
     my ($experiment, $selector) = @_;
-    my ($group, $alpha) = split /:/, $selector, 2;
+    my ($group, $alpha, @conditions) = parse_selector($selector);
     my @settings = grep { !defined $alpha || $_->{alpha} == $alpha } @{ $experiment->{settings} };
+    for my $condition (@conditions) { @settings = grep { meets($_->{first}, $condition) } @settings }
     my @named = grep { $group eq '*' || $_->{group} eq $group } @settings;
     return @named ? @named : grep { $_->{group} eq "$group-w2" } @settings;
 }
