@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # publish-results.sh RESULTS_DIR [--profile NAME] [--tables] [--thin N] [--samples N] [--figure EXPERIMENT/NAME]... [--to DIR] - puts the evidence of
 # a folder of results (as ./reproduce.sh fills it) into results/published/PROFILE: the table of claims, times, and per experiment an archive with the
-# tables and provenance of every run, its table of methods, the final samples of one seed per setting, and the figures that a page links to.
+# tables, rewards and provenance of every run, its table of methods, the final samples of one seed per setting, and the figures that a page links to.
 # results/published stays within 300 files and 12 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
 # published before and is not among these results stays as it is; to withdraw it, remove its files first. One that is among them is replaced;
 # to add runs to the published ones, put those into RESULTS_DIR with scripts/beside-published.sh and draw the figures.
@@ -93,6 +93,43 @@ take_tables() { # take_tables EXPERIMENT
     [ ! -s "$at/skipped.txt" ] || sed "s,^,publish: $1: ," "$at/skipped.txt"
 }
 
+# The mean reward of the samples that each run was trained on: of every round, or of up to 100 equal blocks of rounds.
+take_rewards() { # take_rewards EXPERIMENT
+    local at run
+    for at in "$tables/$1"/runs/*-seed*; do
+        run=$results/$1/runs/${at##*/}
+        if [ -f "$run/run.h5" ] && [ -f "$at/evaluation.tsv" ]; then
+            "$orw" export "$run/run.h5" metrics | awk -F '\t' '
+                /^#/ { for (i = 1; i <= NF; i++) if ($i == "reward_mean") column = i; next }
+                column { round[++n] = $1; reward[n] = $column }
+                END {
+                    print "# first_round\tlast_round\treward_mean"
+                    size = int((n + 99) / 100)
+                    for (first = 1; first <= n; first += size) {
+                        sum = count = 0
+                        for (i = first; i < first + size && i <= n; i++) if (reward[i] ~ /[0-9]/) { sum += reward[i]; count++ }
+                        print round[first] "\t" round[i - 1] "\t" (count ? sprintf("%.4g", sum / count) : "nan")
+                    } }' > "$at/rewards.tsv"
+        elif [ -f "$run/rewards.tsv" ]; then
+            cp "$run/rewards.tsv" "$at"
+        fi
+    done
+}
+
+# A run of each setting whose samples there are: that of the median reward, or by the rules 1 to 4 the first.
+shown_runs() { # shown_runs EXPERIMENT
+    if [ "$(cat "$tables/$1/rules.txt")" -lt 5 ]; then
+        sort -t $'\t' -k2,2 -k3,3g -k4,4g "$tables/$1/runs.tsv" | awk -F '\t' '$5 == "yes" && !seen[$2 "|" $3]++ { print $1 }'
+    else
+        perl -Ianalysis/lib -MRepro::Runs=read_experiment -MRepro::Measure=from_median -MRepro::Table=names_in -le '
+            my ($work, $name, $results) = @ARGV;
+            for my $setting (@{ read_experiment($work, $name)->{settings} }) {
+                my @runs = grep { defined } map { $_->{name} } from_median($setting) or next;
+                print((grep { names_in("$results/$name/runs/$_/samples") } @runs)[0] // $runs[0]);
+            }' "$work" "$1" "$results"
+    fi
+}
+
 # The same pixels in a fifth less, where there is a program for that.
 squeeze() { ! command -v optipng > /dev/null || optipng -quiet -o2 "$1" 2> /dev/null || true; }
 
@@ -104,7 +141,7 @@ take_samples() { # take_samples EXPERIMENT
     mkdir -p "$at"
     columns=$( (cat "$tables/$1"/runs/*/provenance.tsv 2> /dev/null || true) | awk -F '\t' '$1 == "prompts.count" && $2 > 0 { print $2; exit }')
     [ -n "$columns" ] || columns=$(awk 'NR > FNR { exit } !/^#/ { n++ } END { print n }' "$tables/$1"/runs/*/prompts.tsv 2> /dev/null || true)
-    for run in base $(cd "$tables/$1/runs" && compgen -G 'base-*' || true) $(sort -t $'\t' -k2,2 -k3,3g -k4,4g "$list" | awk -F '\t' '$5 == "yes" && !seen[$2 "|" $3]++ { print $1 }'); do
+    for run in base $(cd "$tables/$1/runs" && compgen -G 'base-*' || true) $(shown_runs "$1"); do
         final=$results/$1/runs/$run/samples/final.h5
         reason=''
         for sheet in "${final%/*}/sheet.png" "$to/$profile/samples/$1/$run.png"; do # published before
@@ -138,6 +175,7 @@ for folder in "$results"/figures/data/*/; do
     experiment=$(basename "$folder")
     [[ $experiment =~ ^[a-z][a-z0-9_-]*$ ]] || { say "left out: a folder with a strange name, $(printf '%q' "$experiment")"; continue; }
     take_tables "$experiment"
+    take_rewards "$experiment"
     [ -n "$tables_alone" ] || { take_samples "$experiment"; take_figures "$experiment"; }
 done
 [ "$thin" -eq 1 ] || say "metrics and timing: every ${thin}th row and the last"

@@ -164,6 +164,10 @@ is "$(awk -F '\t' '$2 == "spread" { print $5 }' swept/claims.tsv | xargs)" "1 4 
 sed -i 's/no.key=1/rate0.01/' swept.csv
 run judge swept --checks mine=swept.csv
 like "$status $err" "^2 .*line 2: runs: .*expected GROUP/KEY=VALUE:ALPHA" "a key needs its value"
+# The seeds 1 to 4 end at 2, 1, 0 and -1.
+echo 'a orw 0 reward_mean:0:1:-1' | world falling mine 4
+is "$(perl -I"$ORW_ROOT/analysis/lib" -MRepro::Runs=read_experiment -MRepro::Measure=from_median \
+    -e 'print map { $_->{seed} } from_median(read_experiment("falling", "mine")->{settings}[0])')" 3124 "samples are those of the median seed"
 # Equal shares of five even digits give 5; exp(-0.4 ln 0.4 - 0.6 ln 0.3) = 2.971. The odd digits' half of the base model does not count.
 digits even 'digit0:0.1:0.2:0 digit2:0.1:0.15:0 digit4:0.1:0.15:0 digit6:0.1:0:0 digit8:0.1:0:0 digit9:0.1:0.5:0'
 { echo "$head"; printf 'C1\tx\tclaim\teffective_even_digits\t%s\torw:0\n' base end; } > even.tsv

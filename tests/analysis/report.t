@@ -68,6 +68,8 @@ run "$ORW_ROOT/scripts/dev/publish-results.sh" out --profile quick --to public
 is "$status $(cmp expected public/quick/verdicts.tsv)" "0 " "the published tables give the same verdicts: $err"
 like "$(cat public/README.md)" '^| C4 .* | \*\*inconclusive\*\*, with normalised weights' "which their page has"
 like "$(tar -xzOf public/quick/compression-digits.tar.gz compression-digits/others/orw-alpha0-seed1.tsv)" reward_mean "evaluations on held-out prompts are published"
+is "$(tar -xzOf public/quick/compression-digits.tar.gz compression-digits/runs/orw-alpha0-seed1/rewards.tsv | tail -n +2 | cut -f 1,3)" \
+    "$("$ORW" export out/compression-digits/runs/orw-alpha0-seed1/run.h5 metrics | awk 'NR > 1 { printf "%d\t%.4g\n", $1, $6 }')" "so is the reward of each round"
 run "$ORW_ROOT/scripts/verify-published.sh" public
 is "$status" 0 "they verify: $err"
 renew_sums() { (cd public && sed 's/^[0-9a-f]*  //' SHA256SUMS | xargs sha256sum > ../sums && mv ../sums SHA256SUMS); }

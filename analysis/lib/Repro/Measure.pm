@@ -8,7 +8,7 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(first max min sum uniq);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(series missing_column is_named is_value takes_two values_of);
+our @EXPORT_OK = qw(series from_median missing_column is_named is_value takes_two values_of);
 
 sub all_of { my ($row, @columns) = @_; my @found = map { number($row->{$_}) } @columns; return (grep { !defined } @found) ? () : @found }
 
@@ -37,6 +37,14 @@ sub is_named { return exists $NAMED{ $_[0] } }
 sub series {
     my ($run, $quantity) = @_;
     return map { ($NAMED{$quantity} ? $NAMED{$quantity}->($_, $run) : number($_->{$quantity}))[0] // undef } @{ $run->{rows} };
+}
+
+# A setting's runs, beginning with the one of the median final reward: the lower of two, and a run without a reward counts as the lowest.
+sub from_median {
+    my ($setting) = @_;
+    my %end = map { $_->{seed} => (series($_, 'reward_mean'))[-1] // -9**9**9 } values %{ $setting->{by_seed} };
+    my @seeds = sort { $end{$a} <=> $end{$b} || $a <=> $b } keys %end;
+    return @{ $setting->{by_seed} }{ uniq $seeds[ $#seeds / 2 ], sort { $a <=> $b } @seeds };
 }
 
 # Where no run of these settings has the quantity, a sentence that says so and lists the columns; else nothing.
