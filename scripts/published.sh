@@ -24,7 +24,7 @@ pack_tables() {
 # measured_tables FOLDER: what was measured, a file a line. analysis/figures.sh computes the other tables from these.
 measured_tables() {
     local top='[^/]*\.tsv' # the theorems have no runs
-    [ ! -f "$1/runs.tsv" ] || top='(runs|checks)\.tsv'
+    [ ! -f "$1/runs.tsv" ] || top='(runs|checks|figures)\.tsv'
     find "$1" -type f ! -path "$1/*[!A-Za-z0-9_./+-]*" ! -name weights.tsv ! -name cost.tsv -printf '%P\n' |
         grep -Ex "$top|(skipped|rules)\.txt|(runs/[^/]*|others|base)/[^/]*\.tsv|[^/]*/evaluation\.tsv" || true
 }

@@ -28,10 +28,12 @@ mkdir -p tables/figures
 cp -R out/figures/data tables/figures
 cp -R out exported && mkdir exported/mine/runs
 "$ORW_ROOT/analysis/steps.pl" export --out exported
-cp exported/figures/data/mine/checks.tsv tables/figures/data/mine
+cp exported/figures/data/mine/checks.tsv exported/figures/data/mine/figures.tsv tables/figures/data/mine
 "$ORW_ROOT/analysis/steps.pl" judge --out tables 2> /dev/null
 is "$(cat tables/verdicts.tsv)" "$(cat out/verdicts.tsv)" "the exported tables bring their checks with them"
-like "$(bash -c '. "$ORW_ROOT/scripts/published.sh" && measured_tables tables/figures/data/mine')" '^checks.tsv$' "which are published"
+"$ORW_ROOT/analysis/steps.pl" draw --out tables --only mine/reward_vs_update > /dev/null 2>&1
+like "$(cat tables/figures/mine/reward_vs_update.about)" '^table' "and their figures"
+is "$(bash -c '. "$ORW_ROOT/scripts/published.sh" && measured_tables tables/figures/data/mine' | grep -cE '^(checks|figures).tsv$')" 2 "which are published"
 
 figure() { printf 'name,kind,quantity,runs,value\n%s\n' "$1" > $figures && steps draw --only mine/x; }
 figure 'x,frontier,update reward_mean'

@@ -8,7 +8,7 @@ package Repro::Export;
 #   runs/RUN/samples.tsv                   the final samples, where they are rows of a table
 #   others/RUN.tsv                         text_image: the evaluation on prompts that were never fine-tuned on
 #   base/metrics.tsv                       pre-training
-#   checks.tsv                             the configuration's own checks, so that they are published with its tables
+#   checks.tsv, figures.tsv                the configuration's own, so that they are published with its tables
 #   skipped.txt                            what could not be read
 
 use strict;
@@ -21,6 +21,7 @@ use Repro::Table qw(content_of names_in read_pairs write_file write_table);
 our @EXPORT_OK = qw(experiments_in export_experiment call);
 
 use constant RULES => 5;
+my @OWN = qw(checks figures);
 my @THEORY = qw(verdicts points gaussians minimiser bound trade coupling);
 
 # call(COMMAND...): (success, what it printed, errors included).
@@ -106,9 +107,9 @@ sub export_experiment {
     my ($orw, $out, $experiment) = @_;
     my ($results, $data, @skipped) = ("$out/$experiment", "$out/figures/data/$experiment");
     make_path("$data/base");
-    unlink "$data/base/metrics.tsv", map { "$data/$_.tsv" } 'checks', @THEORY;
-    copy("$results/published/$_", "$data/$_") for grep { -f "$results/published/$_" } map { "$_.tsv" } 'provenance', 'checks', @THEORY;
-    write_file("$data/checks.tsv", content_of("$results/experiment.checks.tsv")) if -f "$results/experiment.checks.tsv";
+    unlink "$data/base/metrics.tsv", map { "$data/$_.tsv" } @OWN, @THEORY;
+    copy("$results/published/$_", "$data/$_") for grep { -f "$results/published/$_" } map { "$_.tsv" } 'provenance', @OWN, @THEORY;
+    write_file("$data/$_.tsv", content_of("$results/experiment.$_.tsv")) for grep { -f "$results/experiment.$_.tsv" } @OWN;
     export_runs($orw, $results, $data, \@skipped) if -d "$results/runs" && !-f "$results/results/run.h5";
     export_held_out($orw, $results, $data, \@skipped);
     if (-f "$results/base/run.h5") { eval { export_table($orw, "$results/base/run.h5", 'metrics', "$data/base") } // ($@ and push @skipped, $@) }

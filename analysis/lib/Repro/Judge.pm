@@ -34,7 +34,7 @@ sub read_results {
         $experiment->{own} = read_pairs("$out/$name/experiment.tsv") if !$is_variant && -f "$out/$name/experiment.tsv";
         # Copies of the user's tables beside the configuration (src/program/own.c).
         $experiment->{tables}{$_} = "$out/$name/experiment.$_.tsv" for grep { -f "$out/$name/experiment.$_.tsv" } qw(checks figures);
-        $experiment->{tables}{checks} //= "$out/figures/data/$name/checks.tsv" if -f "$out/figures/data/$name/checks.tsv";
+        $experiment->{tables}{$_} //= "$out/figures/data/$name/$_.tsv" for grep { -f "$out/figures/data/$name/$_.tsv" } qw(checks figures);
     }
     return { home => $home, out => $out, profile => $profile, claims => \@claims, experiments => \@experiments,
         quantities => { map { $_->{name} => $_ } read_table("$home/quantities.tsv", qw(name words least most)) } };
