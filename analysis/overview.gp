@@ -1,4 +1,4 @@
-# overview.gp - README's picture, from the published samples of the first seed: gnuplot analysis/overview.gp, in the source tree.
+# overview.gp - README's picture, from the published samples of one seed per setting: gnuplot analysis/overview.gp, in the source tree.
 set encoding utf8
 set terminal pngcairo size 1000, 885 font "DejaVu Sans,12"
 set output "examples/overview.png"
@@ -9,9 +9,9 @@ logit = "target_image/orw-even_digit.scorelogit-tau0.05-alpha"
 small = "compression/orw-"
 truck = "steering/orw-alpha"
 array heading[3] = ["reward: the logit of an even digit", "reward: a small JPEG file", "reward: SigLIP's score of “an image of a truck”"]
-array sheet[12] = ["target_image/base", logit."0.8-seed3001", logit."0.3-seed3001", logit."0-seed3001", \
-                  "compression/base", small."alpha0.5-seed3001", small."alpha0.1-seed3001", small."alpha0-seed3001", \
-                  "steering/base", "steering/offline-alpha0-seed3001", truck."0.4-seed3001", truck."0-seed3001"]
+array sheet[12] = ["target_image/base", logit."0.8-seed*", logit."0.3-seed*", logit."0-seed*", \
+                  "compression/base", small."alpha0.5-seed*", small."alpha0.1-seed*", small."alpha0-seed*", \
+                  "steering/base", "steering/offline-alpha0-seed*", truck."0.4-seed*", truck."0-seed*"]
 array caption[12] = ["base model", "α = 0.8", "α = 0.3", "α = 0", "base model", "α = 0.5", "α = 0.1", "α = 0", \
                     "base model", "offline", "α = 0.4", "α = 0"]
 set multiplot
@@ -21,6 +21,6 @@ do for [i = 1:12] {
     set margins screen left / 1000., screen (left + 231) / 1000., screen bottom / 885., screen (bottom + 231) / 885.
     set label 1 caption[i] at graph 0.5, -0.06 center
     set label 2 (i % 4 == 1 ? heading[i / 4 + 1] : "") at graph 0, 1.06 font "DejaVu Sans Bold,12"
-    plot samples.sheet[i].".png" binary filetype=png with rgbimage
+    plot system("echo ".samples.sheet[i].".png") binary filetype=png with rgbimage
 }
 unset multiplot

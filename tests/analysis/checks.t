@@ -228,6 +228,8 @@ ask Mine,x,claim,reward_mean,end,variate:0,,above,0 Mine,x,claim,reward_mean,end
 is "$status $rows" "0 variate:0 1 holds|main:0.1 - not run" "one that fits none has a row, as has the rest of its case"
 like "$err" '^warning: .*own.csv: line 3: .*main:0.1.*main:1' "a warning names it, and the runs that are there"
 like "$(cat sweep/report.html)" 'own.csv: line 3' "so does the report"
+ask 'Mine,x,claim,reward_mean,end,main:2 main:3,,above,0' Mine,x,claim,reward_mean,gain,main:2,,above,0
+is "$(grep -c . tap.err) $(grep -c 'line 2 and 1 more: .* main:2 or main:3, ' tap.err)" "1 1" "all missing runs share one warning"
 ask C3,x,claim,reward_mean,end,variate:0,,above,0 C4,x,claim,alike,end,main:0,,above,0 C5,x,judge,reward_mean,end,main:0,,above,0
 like "$(paste -s tap.err)" "line 2: .*control variate.*line 3: .*'alike'.*line 4: .*role claim" "other reasons for no verdict"
 ask '<Stiff> beams,x,claim,reward_mean,gain,main:0,,above,0' Light,x,claim,reward_mean,gain,variate:0,,below,0
@@ -245,6 +247,13 @@ if command -v gnuplot > /dev/null; then
     echo 'orw orw 0 watched_p_even:0.5:0.9' | world single target_image
     "$steps" draw --out single --only target_image/figure-3 > /dev/null
     exists single/figures/target_image/figure-3.svg "a figure is drawn with the one panel that has runs"
+    world scores target_image <<END
+* reward=even_digit watched_p_even:0.5:0.9
+logit orw 0 even_digit.score=logit weight.tau=0.05
+cool orw 0 even_digit.score=difference weight.tau=0
+END
+    "$steps" draw --out scores --only target_image/figure-3 > /dev/null
+    like "$(grep '^labels' scores/figures/data/target_image/figure-3-2.gp)" '"α = 0" "no reward, α = 0"' "the reward's keys do not label a control"
 fi
 
 for table in "$ORW_ROOT"/analysis/*/checks.tsv; do
@@ -253,5 +262,11 @@ for table in "$ORW_ROOT"/analysis/*/checks.tsv; do
 done
 run judge empty
 is "$status $(grep -c 'not run' empty/claims.tsv)" "0 13" "the suite's own tables name only what its profiles have: $err"
+# A table beside a configuration may name runs that are not made yet, so a misspelt group would only be missing.
+for table in "$ORW_ROOT"/experiments/*/evidence.checks.tsv; do
+    unknown=$(grep -v '^#' "$table" | cut -f 6,7 | tr '\t ' '\n\n' | sed -n 's,[/:].*,,p' | sort -u |
+        while read -r group; do grep -qxF "[run.$group]" "${table%.checks.tsv}.conf" || echo "$group"; done)
+    is "$unknown" "" "${table#"$ORW_ROOT/"} names the groups of its configuration"
+done
 is "$(grep -rlE 'Orw::|legacy/' "$ORW_ROOT/analysis/lib" "$ORW_ROOT/analysis/published.pl")" "" "no module imports from the frozen folder"
 done_testing

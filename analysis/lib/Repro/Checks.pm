@@ -11,7 +11,7 @@ use Repro::Measure qw(is_named is_value missing_column takes_two values_of);
 use Repro::Runs qw(parse_selector select_settings uses_paper_loss);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_with_defaults refuse);
-our @EXPORT_OK = qw(read_checks evaluate evaluate_row own_checks);
+our @EXPORT_OK = qw(read_checks evaluate evaluate_row none_fits own_checks);
 
 use constant LEAST_SEEDS => 3;
 
@@ -84,11 +84,16 @@ sub settings_for {
     return grep { $row->{own} || uses_paper_loss($_) } select_settings($experiment, $selector);
 }
 
+sub none_fits {
+    my ($experiment, @selectors) = @_;
+    my @there = uniq map { "$_->{group}:$_->{alpha}" } @{ $experiment->{settings} };
+    return 'no complete run fits ' . join(' or ', @selectors) . (@there ? ', expected one of ' . join ', ', @there : '');
+}
+
 sub why_no_setting {
     my ($experiment, $selector) = @_;
-    return "the runs of $selector use the control variate or relabelling, so they decide no claim of the paper" if select_settings($experiment, $selector);
-    my @there = uniq map { "$_->{group}:$_->{alpha}" } @{ $experiment->{settings} };
-    return "no complete run fits $selector" . (@there ? ', expected one of ' . join ', ', @there : '');
+    return (problem => "the runs of $selector use the control variate or relabelling, so they decide no claim of the paper") if select_settings($experiment, $selector);
+    return (problem => none_fits($experiment, $selector), unmatched => $selector);
 }
 
 # The settings that one is held against: those that differ from it in alpha alone, or else all.
@@ -105,7 +110,7 @@ sub evaluate_selector {
     my %fit = map { $_ => [ settings_for($experiment, $row, $row->{$_}) ] } @columns;
     for my $column (@columns) {
         my ($selector, $count) = ($row->{$column}, scalar @{ $fit{$column} });
-        return not_run($row, problem => why_no_setting($experiment, $selector)) unless $count;
+        return not_run($row, why_no_setting($experiment, $selector)) unless $count;
         return not_run($row, problem => "$selector fits $count settings, expected one", ambiguous => 1) if $count > 1 && !$each;
     }
     my @results;

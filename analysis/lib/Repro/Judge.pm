@@ -7,7 +7,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(first uniq);
-use Repro::Checks qw(evaluate_row own_checks read_checks);
+use Repro::Checks qw(evaluate_row none_fits own_checks read_checks);
 use Repro::Export ();
 use Repro::Runs qw(read_experiment);
 use Repro::Table qw(content_of names_in read_pairs read_table write_table);
@@ -74,11 +74,16 @@ sub without_verdict {
     return @left;
 }
 
-# Why checks of a user's table have no number, or their case no verdict.
+# Why checks of a user's table have no number, or their case no verdict. Missing runs get one line, since a part of an experiment lacks many.
 sub problems_of {
-    my ($left, @checks) = @_;
+    my ($experiment, @checks) = @_;
+    my $left = $experiment->{without_verdict};
+    my @unmatched = grep { defined $_->{unmatched} } @checks;
+    my ($line, @more) = uniq map { $_->{_line} } @unmatched;
+    my @missing = !@unmatched ? () : "$unmatched[0]{_file}: line $line" . (@more ? ' and ' . @more . ' more' : '') . ': not judged: '
+        . none_fits($experiment, uniq map { $_->{unmatched} } @unmatched);
     my %has_claim = map { ("$_->{claim}\t$_->{case}" => 1) } grep { $_->{role} eq 'claim' } @$left;
-    return ((map { "$_->{_file}: line $_->{_line}: not judged: $_->{problem}" } grep { $_->{problem} } @checks),
+    return (@missing, (map { "$_->{_file}: line $_->{_line}: not judged: $_->{problem}" } grep { $_->{problem} && !defined $_->{unmatched} } @checks),
         map { "$_->{_file}: line $_->{_line}: no verdict on $_->{claim}: the case '$_->{case}' has no row with the role claim" }
             grep { !$has_claim{"$_->{claim}\t$_->{case}"} } @$left);
 }
@@ -100,7 +105,7 @@ sub judge_table {
     }
     $experiment->{own_verdicts} = [ own_verdicts($experiment, @checks) ];
     $experiment->{without_verdict} = [ without_verdict([ @verdicts, @{ $experiment->{own_verdicts} } ], @checks) ] if $is_users;
-    push @{ $experiment->{warnings} }, uniq $is_users ? problems_of($experiment->{without_verdict}, @checks)
+    push @{ $experiment->{warnings} }, uniq $is_users ? problems_of($experiment, @checks)
         : map { "checks are not judged: $_->{problem}" } grep { $_->{ambiguous} } @checks;
     return @verdicts;
 }

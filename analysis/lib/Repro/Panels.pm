@@ -62,7 +62,9 @@ sub curves {
     my @marks = map { number($paper{ $row->{selector_of}{$_} }) // 'nan' } @settings;
     my ($quantity, @labels) = (described($results, $row->{quantity}, $settings[0]), labels_of(@settings));
     my $base = interval(values_of('base', $row->{quantity}, $settings[0]))->{mean};
-    my $dotted = $row->{paper} ? " Dotted: the paper's final values, " . (uniq(@marks) > 1 ? "in the legend's order @{[ join ', ', map { s/nan/none/r } @marks ]}." : "all $marks[0].") : '';
+    my @told = @marks;
+    pop @told while @told > 1 && $told[-1] eq 'nan'; # of the controls that were added
+    my $dotted = $row->{paper} ? " Dotted: the paper's final values, " . (uniq(@told) > 1 ? "in the legend's order @{[ join ', ', map { s/nan/none/r } @told ]}." : "all $told[0].") : '';
     return { script => 'bands.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . $dotted,
         set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@settings)), xlabel => 'update', ylabel => $quantity->{words},
             low => $quantity->{least}, high => $quantity->{most}, base => $base || '', rests => $row->{paper} ? "@marks" : '', paper => '' } };

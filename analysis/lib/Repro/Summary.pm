@@ -68,7 +68,8 @@ sub open_sentence {
 sub verdict_lines {
     my ($results, $verdict) = @_;
     my $remarks = join '; ', $verdict->{changes} || (), has_enough_seeds($verdict) ? () : 'too few seeds';
-    return (sprintf('%-4s %s (%s): %s%s', @$verdict{qw(claim title experiment verdict)}, $remarks ? " ($remarks)" : ''),
+    my $name = $verdict->{claim} eq $verdict->{title} ? $verdict->{title} : sprintf '%-4s %s', @$verdict{qw(claim title)};
+    return (sprintf('%s (%s): %s%s', $name, @$verdict{qw(experiment verdict)}, $remarks ? " ($remarks)" : ''),
         map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'));
 }
 
