@@ -52,7 +52,7 @@ sub profile {
     my @rows = verdicts_of($profile);
     print "\n## $profile\n\n";
     head('claim', 'the paper', 'here', 'verdict', 'reward hacking', 'sample quality', 'model and budget');
-    line(cell("$_->{claim} $_->{title}"), (map { cell($_) } @$_{qw(paper here)}), verdict($_) . ($_->{beside} eq '-' ? '' : cell("; $_->{beside}")),
+    line(cell(join ' ', uniq @$_{qw(claim title)}), (map { cell($_) } @$_{qw(paper here)}), verdict($_) . ($_->{beside} eq '-' ? '' : cell("; $_->{beside}")),
         cell(hacking_words($_)), cell($_->{drift}), "`$_->{experiment}`: " . cell($_->{budget})) for @rows;
     my @missing = map { $_->{id} } not_run(@rows);
     print "\n", @missing ? 'Not run: ' . join(', ', @missing) . '. ' : '', "[claims.tsv]($profile/claims.tsv) has every check. ",

@@ -64,7 +64,15 @@ sub model_of {
 }
 
 my %WORDS = ('weight.tau' => 'τ = {}', 'even_digit.score' => '{} reward', 'weight.normalise' => 'weights: {}', 'finetune.rate' => 'learning rate {}',
-    'behaviour.refresh' => 'refresh every {}', 'tilt.beta' => 'β = {}', reward => '{}', 'base.init' => '{}', 'reward.text' => '{}');
+    'behaviour.refresh' => 'refresh every {}', 'tilt.beta' => 'β = {}', reward => '{}', 'base.init' => '{}', 'reward.text' => '{}',
+    'weight.normalise=none' => 'raw weights', 'weight.normalise=mean' => 'weights of mean 1');
+
+# Best-of-N has no weights, and neither τ nor the reward's own keys affect a control.
+sub affects {
+    my ($key, $run) = @_;
+    return $key !~ /\Aweight\./ if $run->{method} eq 'best_of_n';
+    return !is_control($run) || $key ne 'weight.tau' && index($key, ($run->{config}{reward} // '') . '.') != 0;
+}
 
 # A label for each of the settings that stand in one figure: what tells them apart.
 sub labels_of {
@@ -72,15 +80,13 @@ sub labels_of {
     my @runs = map { $_->{first} } @settings;
     my $value = sub { my ($run, $key) = @_; my $text = $run->{config}{$key} // $run->{about}{"run.$key"} // ''; number($text) // $text };
     my @keys = uniq sort map { /\Arun\.(\w+\.\w+|adapters)\z/ ? $1 : () } map { keys %{ $_->{about} } } @runs;
-    # Neither τ nor the reward's own keys affect a control.
-    my $affects = sub { my ($key, $run) = @_; !is_control($run) || $key ne 'weight.tau' && index($key, ($run->{config}{reward} // '') . '.') != 0 };
-    @keys = grep { my $key = $_; uniq(map { $value->($_, $key) } grep { $affects->($key, $_) } @runs) > 1 } 'reward', @keys;
+    @keys = grep { my $key = $_; uniq(map { $value->($_, $key) } grep { affects($key, $_) } @runs) > 1 } 'reward', @keys;
     my $rivals = grep { $_->{method} !~ /\A(?:orw|offline|control)\z/ } @runs;
     my $alphas = uniq(map { $_->{alpha} } @runs) > 1 || !@keys;
     my $label = sub {
         my ($run, @keys) = @_;
         my @told = grep { my ($owner) = /\A(\w+)\./; !$owner || $owner eq $run->{method} || !grep { $_->{method} eq $owner } @runs } @keys;
-        my @words = map { my $text = $value->($run, $_); ($WORDS{$_} // "$_ = {}") =~ s/\{\}/$text/r } grep { $affects->($_, $run) } @told;
+        my @words = map { my $text = $value->($run, $_); ($WORDS{"$_=$text"} // $WORDS{$_} // "$_ = {}") =~ s/\{\}/$text/r } grep { affects($_, $run) } @told;
         my $plain = $run->{method} =~ /\A(?:orw|control)\z/ && (!$rivals || is_control($run));
         my $alpha = number($run->{config}{'finetune.target_distance'}) ? "adaptive α from $run->{alpha}" : "α = $run->{alpha}";
         return join ', ', 'best-of-N', @words if $run->{method} eq 'best_of_n';
