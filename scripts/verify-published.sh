@@ -30,7 +30,8 @@ for folder in "$published"/*/; do
     profile=$(basename "$folder")
     again=$scratch/$profile
     unpack_tables "$folder" "$again/figures/data"
-    analysis/report.pl --out "$again" --profile "$profile" --published none
+    # Checks whose runs are not published are "not run" in claims.tsv, and need no warning.
+    { analysis/report.pl --out "$again" --profile "$profile" --published none 2>&1 >&3 | sed '/^warning: .*not judged: no complete run/d' >&2; } 3>&1
     # The first release published fewer columns, and no lines of a second loss.
     columns=$(head -n 1 "$folder/claims.tsv" | awk -F '\t' '{ print NF }')
     if [ "$columns" = 15 ]; then

@@ -264,7 +264,7 @@ run judge empty
 is "$status $(grep -c 'not run' empty/claims.tsv)" "0 13" "the suite's own tables name only what its profiles have: $err"
 # A table beside a configuration may name runs that are not made yet, so a misspelt group would only be missing.
 for table in "$ORW_ROOT"/experiments/*/evidence.checks.tsv; do
-    unknown=$(grep -v '^#' "$table" | cut -f 6,7 | tr '\t ' '\n\n' | sed -n 's,[/:].*,,p' | sort -u |
+    unknown=$(grep -v '^#' "$table" | cut -f 6,7 | tr -s '[:blank:]' '\n' | sed -n 's,[/:].*,,p' | sort -u |
         while read -r group; do grep -qxF "[run.$group]" "${table%.checks.tsv}.conf" || echo "$group"; done)
     is "$unknown" "" "${table#"$ORW_ROOT/"} names the groups of its configuration"
 done
