@@ -121,12 +121,8 @@ shown_runs() { # shown_runs EXPERIMENT
     if [ "$(cat "$tables/$1/rules.txt")" -lt 5 ]; then
         sort -t $'\t' -k2,2 -k3,3g -k4,4g "$tables/$1/runs.tsv" | awk -F '\t' '$5 == "yes" && !seen[$2 "|" $3]++ { print $1 }'
     else
-        perl -Ianalysis/lib -MRepro::Runs=read_experiment -MRepro::Measure=from_median -MRepro::Table=names_in -le '
-            my ($work, $name, $results) = @ARGV;
-            for my $setting (@{ read_experiment($work, $name)->{settings} }) {
-                my @runs = grep { defined } map { $_->{name} } from_median($setting) or next;
-                print((grep { names_in("$results/$name/runs/$_/samples") } @runs)[0] // $runs[0]);
-            }' "$work" "$1" "$results"
+        perl -Ianalysis/lib -MRepro::Runs=read_experiment -MRepro::Measure=shown_run -le 'my ($work, $name, $runs) = @ARGV;
+            print shown_run($_, $runs)->{name} for @{ read_experiment($work, $name)->{settings} }' "$work" "$1" "$results/$1/runs"
     fi
 }
 

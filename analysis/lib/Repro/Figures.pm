@@ -8,11 +8,11 @@ use warnings;
 use Exporter 'import';
 use File::Copy qw(copy);
 use File::Path qw(make_path);
-use List::Util qw(first max min uniq);
+use List::Util qw(max min uniq);
 use POSIX ();
 use Repro::Controls qw(with_controls);
 use Repro::Export qw(call);
-use Repro::Measure qw(from_median is_value missing_column takes_two);
+use Repro::Measure qw(is_value missing_column shown_run takes_two);
 use Repro::Panels qw(panel_of is_kind);
 use Repro::Rows qw(has_rows);
 use Repro::Runs qw(select_settings);
@@ -112,10 +112,9 @@ sub gnuplot {
 }
 
 # The final samples of a setting's median seed, or with `base` those of the model that it starts from: the name of their sheet, or nothing.
-# Published runs have samples of one seed only.
 sub sheet {
     my ($at, $setting, $base) = @_;
-    my $run = (first { names_in("$at->{results}/runs/$_->{name}/samples") } from_median($setting)) // $setting->{first};
+    my $run = shown_run($setting, "$at->{results}/runs");
     my $folder = $base ? $run->{about}{'run.reference'} // 'base' : $run->{name};
     my $name = $base ? "grid-$folder" : 'grid-' . ($run->{setting} eq 'orw' ? '' : "$run->{setting}-") . "alpha$run->{alpha}";
     return if $folder =~ m{/} || has_rows($run);

@@ -7,8 +7,8 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(first max min sum uniq);
-use Repro::Table qw(number);
-our @EXPORT_OK = qw(series from_median missing_column is_named is_value takes_two values_of);
+use Repro::Table qw(names_in number);
+our @EXPORT_OK = qw(series from_median shown_run missing_column is_named is_value takes_two values_of);
 
 sub all_of { my ($row, @columns) = @_; my @found = map { number($row->{$_}) } @columns; return (grep { !defined } @found) ? () : @found }
 
@@ -45,6 +45,13 @@ sub from_median {
     my %end = map { $_->{seed} => (series($_, 'reward_mean'))[-1] // -9**9**9 } values %{ $setting->{by_seed} };
     my @seeds = sort { $end{$a} <=> $end{$b} || $a <=> $b } keys %end;
     return @{ $setting->{by_seed} }{ uniq $seeds[ $#seeds / 2 ], sort { $a <=> $b } @seeds };
+}
+
+# The run whose samples stand for a setting: the median one, unless only another has samples in this folder of runs, as published ones do.
+sub shown_run {
+    my ($setting, $folder) = @_;
+    my @runs = from_median($setting);
+    return (first { names_in("$folder/$_->{name}/samples") } @runs) // $runs[0];
 }
 
 # Where no run of these settings has the quantity, a sentence that says so and lists the columns; else nothing.
