@@ -29,6 +29,21 @@ measured_tables() {
         grep -Ex "$top|(skipped|rules)\.txt|(runs/[^/]*|others|base)/[^/]*\.tsv|[^/]*/evaluation\.tsv" || true
 }
 
+# rewards_by_block: of a run's table metrics, the mean reward of every round, or of up to 100 equal blocks of rounds.
+rewards_by_block() {
+    awk -F '\t' '
+        /^#/ { for (i = 1; i <= NF; i++) if ($i == "reward_mean") column = i; next }
+        column { round[++n] = $1; reward[n] = $column }
+        END {
+            print "# first_round\tlast_round\treward_mean"
+            size = int((n + 99) / 100)
+            for (first = 1; first <= n; first += size) {
+                sum = count = 0
+                for (i = first; i < first + size && i <= n; i++) if (reward[i] ~ /[0-9]/) { sum += reward[i]; count++ }
+                print round[first] "\t" round[i - 1] "\t" (count ? sprintf("%.4g", sum / count) : "nan")
+            } }'
+}
+
 # write_pages PUBLISHED TO: its README.md, into the folder TO. Profiles of the rules 1 to 4 have that page to themselves, or beside newer ones older.md.
 write_pages() {
     local folder

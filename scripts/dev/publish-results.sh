@@ -93,23 +93,13 @@ take_tables() { # take_tables EXPERIMENT
     [ ! -s "$at/skipped.txt" ] || sed "s,^,publish: $1: ," "$at/skipped.txt"
 }
 
-# The mean reward of the samples that each run was trained on: of every round, or of up to 100 equal blocks of rounds.
+# The mean reward of the samples that each run was trained on.
 take_rewards() { # take_rewards EXPERIMENT
     local at run
     for at in "$tables/$1"/runs/*-seed*; do
         run=$results/$1/runs/${at##*/}
         if [ -f "$run/run.h5" ] && [ -f "$at/evaluation.tsv" ]; then
-            "$orw" export "$run/run.h5" metrics | awk -F '\t' '
-                /^#/ { for (i = 1; i <= NF; i++) if ($i == "reward_mean") column = i; next }
-                column { round[++n] = $1; reward[n] = $column }
-                END {
-                    print "# first_round\tlast_round\treward_mean"
-                    size = int((n + 99) / 100)
-                    for (first = 1; first <= n; first += size) {
-                        sum = count = 0
-                        for (i = first; i < first + size && i <= n; i++) if (reward[i] ~ /[0-9]/) { sum += reward[i]; count++ }
-                        print round[first] "\t" round[i - 1] "\t" (count ? sprintf("%.4g", sum / count) : "nan")
-                    } }' > "$at/rewards.tsv"
+            "$orw" export "$run/run.h5" metrics | rewards_by_block > "$at/rewards.tsv"
         elif [ -f "$run/rewards.tsv" ]; then
             cp "$run/rewards.tsv" "$at"
         fi

@@ -70,6 +70,9 @@ like "$(cat public/README.md)" '^| C4 .* | \*\*inconclusive\*\*, with normalised
 like "$(tar -xzOf public/quick/compression-digits.tar.gz compression-digits/others/orw-alpha0-seed1.tsv)" reward_mean "evaluations on held-out prompts are published"
 is "$(tar -xzOf public/quick/compression-digits.tar.gz compression-digits/runs/orw-alpha0-seed1/rewards.tsv | tail -n +2 | cut -f 1,3)" \
     "$("$ORW" export out/compression-digits/runs/orw-alpha0-seed1/run.h5 metrics | awk 'NR > 1 { printf "%d\t%.4g\n", $1, $6 }')" "so is the reward of each round"
+# Round i has the reward i², but round 4 has none.
+is "$(seq 0 249 | awk 'BEGIN { print "# round\treward_mean" } { print $1 "\t" ($1 == 4 ? "nan" : $1 * $1) }' |
+    bash -c '. "$0" && rewards_by_block' "$ORW_ROOT/scripts/published.sh" | sed -n '2,3p; $p' | xargs)" "0 2 1.667 3 5 17 249 249 6.2e+04" "beyond 100 rounds, of blocks"
 run "$ORW_ROOT/scripts/verify-published.sh" public
 is "$status" 0 "they verify: $err"
 renew_sums() { (cd public && sed 's/^[0-9a-f]*  //' SHA256SUMS | xargs sha256sum > ../sums && mv ../sums SHA256SUMS); }
