@@ -53,6 +53,9 @@ END
 like "$(summary 790)" 'C7 .*: reproduced.* 0.80 to 0.790[ ±0-9.]*$' "a verdict is printed with its control"
 like "$(summary 680)" 'C7 .* 0.80 to 0.680.*drift.* 60%' "and with the share of drift, where that is large"
 like "$(perl -0pe 's/<\/table>.*//s' summed/report.html)" 'drift.* 60%' "so is it in the report's table"
+printf 'claim,quantity,value,runs,against,test,bound\nC7,reward_mean,difference,orw:0,cool:0,above,0\n' > against-control.csv
+judge summed --checks compression=against-control.csv
+unlike "$(of summed C7 verdict changes)" '^$\|τ' "the τ of a control is no change to the paper's settings"
 like "$(summary 680 2)" '^[^C]*compression: .* 0.80 to 0.60' "two seeds give a number in place of verdicts"
 
 digits partial '' 3 logit-mild

@@ -61,7 +61,9 @@ sub open_sentence {
     my ($results, $verdict) = @_;
     my $check = first { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $verdict->{verdict} eq 'inconclusive' ? @{ $verdict->{checks} } : () or return;
     my $words = ($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity};
-    return sprintf 'One interval contains its threshold: %s%s, %s, is %s, and should be %s %s.', $check->{value} eq 'end' ? '' : "$check->{value} in ", $words,
+    my %value = (end => '', base => "the base model's ", relative => 'ratio to the base model in ', kept => 'share of the gain kept in ',
+        at_equal_reward => 'difference at equal reward in ');
+    return sprintf 'One interval contains its threshold: %s%s, %s, is %s, and should be %s %s.', $value{ $check->{value} } // "$check->{value} in ", $words,
         join(' against ', labels_of(@{ $check->{settings} })), with_interval($check), @$check{qw(test bound)};
 }
 

@@ -6,6 +6,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(first max min uniq);
+use Repro::Controls qw(is_control);
 use Repro::Measure qw(values_of);
 use Repro::Table qw(number);
 use Repro::Words qw(for_drawn grouped model_of percent short with_interval);
@@ -19,12 +20,13 @@ sub is_allowed {
     return scalar grep { $_ eq $value || defined $x && /\A([-\d.e]+?)(?:\.\.([-\d.e]+))?\z/ && $x >= $1 && $x <= ($2 // $1) } split ' ', $list;
 }
 
-# In words, where the settings differ from what the paper states (rows of analysis/paper/settings.tsv).
+# In words, where the settings differ from what the paper states (rows of analysis/paper/settings.tsv). A control's τ = 0 is no change.
 sub changes_of {
     my ($stated, @settings) = @_;
     my @changes;
     for my $row (@$stated) {
         my @runs = grep { $row->{key} !~ /\Aweight\./ || $_->{method} =~ /\A(?:orw|offline)\z/ } map { $_->{first} } @settings;
+        @runs = grep { !is_control($_) } @runs if $row->{key} eq 'weight.tau';
         my @values = map { $row->{key} eq 'alpha' ? $_->{alpha} : $_->{config}{ $row->{key} } // $row->{preset} } @runs;
         my @other = uniq map { number($_) // $_ } grep { !is_allowed($_, $row->{stated}) } @values;
         push @changes, $row->{otherwise} =~ s/\{\}/join ', ', @other/er if @other;
