@@ -47,7 +47,8 @@ sub from_median {
     return @{ $setting->{by_seed} }{ uniq $seeds[ $#seeds / 2 ], sort { $a <=> $b } @seeds };
 }
 
-# The run whose samples stand for a setting: the median one, unless only another has samples in this folder of runs, as published ones do.
+# The run whose samples stand for a setting: the median one, or else the first that has samples in this folder of runs.
+# Published results have the samples of one seed only.
 sub shown_run {
     my ($setting, $folder) = @_;
     my @runs = from_median($setting);
