@@ -157,6 +157,17 @@ printf 'a orw 1 reward_mean:0:2:0 spread:1:0.9\na orw 2 reward_mean:0:9:0 spread
 printf 'claim,quantity,value,runs,against,test,bound\nKeeps more,spread,at_equal_reward,a:1 a:2,b:0,above,0\n' > stopped.csv
 judge stopped --checks mine=stopped.csv 2> /dev/null
 is "$(awk -F '\t' '$2 == "spread" { print $5, $9 }' stopped/claims.tsv | xargs)" "0.1 holds - not run" "a value at equal reward"
+echo 'a orw 0 right:0.4:0.9' | world held mine
+mkdir held/figures/data/mine/others
+for found in base:0.5 a-alpha0-seed1:0.6 a-alpha0-seed2:0.7 a-alpha0-seed3:0.8; do
+    printf '# update\tright\n0\t%s\n' "${found#*:}" > "held/figures/data/mine/others/${found%:*}.tsv"
+done
+printf 'claim,quantity,value,runs,test,bound\nA,others_right,gain,a:0,above,-9\nA,right,gain,a:0,above,0\n' > held.csv
+judge held --checks mine=held.csv
+is "$(awk -F '\t' '$2 ~ /right$/ { print $5, $9 }' held/claims.tsv | xargs)" "0.2 holds 0.5 holds" "held-out prompts have columns of their own"
+rm held/figures/data/mine/others/a-alpha0-seed3.tsv
+judge held --checks mine=held.csv
+is "$(of held A verdict)" inconclusive "a seed that lacks them leaves their check open"
 world swept mine <<END
 a orw 0 finetune.rate=0.001 solver.kind=euler spread:1:1
 b orw 0 finetune.rate=0.01 solver.kind=euler spread:1:2

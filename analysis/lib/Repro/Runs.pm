@@ -21,6 +21,25 @@ sub read_config {
     return \%config;
 }
 
+sub read_evaluations {
+    my ($path) = @_;
+    my @rows = read_table($path, 'update') or die "found no evaluation\n";
+    for my $row (@rows) {
+        my ($bad) = grep { !/\A_/ && !defined number($row->{$_}) && $row->{$_} !~ /\A[-+]?(?:nan|inf)\z/i } sort keys %$row;
+        die(($path =~ s{.*/}{}r) . ": line $row->{_line}: found no number in the column $bad\n") if defined $bad;
+    }
+    return @rows;
+}
+
+# Only the base model and the final policy are evaluated on held-out prompts. Those columns join their rows as others_COLUMN.
+sub add_held_out {
+    my ($row, $path) = @_;
+    return unless -f $path;
+    my ($held_out) = read_evaluations($path);
+    $row->{"others_$_"} = $held_out->{$_} for grep { !/\A_/ } keys %$held_out;
+    return;
+}
+
 sub read_run {
     my ($data, $name) = @_;
     die "expected a folder named by letters, digits and . _ + -\n" unless $name =~ /\A[A-Za-z0-9][A-Za-z0-9_.+-]*\z/;
@@ -30,12 +49,9 @@ sub read_run {
         if grep({ ($_ // '') !~ /\A[a-z][a-z0-9_.-]*\z/ } @run{qw(setting method)}) || grep { !defined number($_) } @run{qw(alpha seed)};
     $run{alpha} += 0;
     $run{group} = $about->{'run.group'} // $run{method};
-    $run{rows} = [ read_table("$data/runs/$name/evaluation.tsv", 'update') ];
-    for my $row (@{ $run{rows} }) {
-        my ($bad) = grep { !/\A_/ && !defined number($row->{$_}) && $row->{$_} !~ /\A[-+]?(?:nan|inf)\z/i } sort keys %$row;
-        die "evaluation.tsv: line $row->{_line}: found no number in the column $bad\n" if defined $bad;
-    }
-    die "found no evaluation\n" unless @{ $run{rows} };
+    $run{rows} = [ read_evaluations("$data/runs/$name/evaluation.tsv") ];
+    add_held_out($run{rows}[0], "$data/others/base.tsv");
+    add_held_out($run{rows}[-1], "$data/others/$name.tsv");
     return \%run;
 }
 
