@@ -1,0 +1,46 @@
+# shellcheck shell=sh
+# pending.t - an experiment that moves from one machine to the next gives the verdicts of one that stayed.
+. "$ORW_ROOT/tests/tap.sh"
+export ORW="$BUILD/bin/orw" NP=2
+"$ORW_ROOT/tests/smoke" few > /dev/null
+cat > long.conf <<END
+[experiment]
+name = long
+[data]
+set = idx:$PWD/few/digits,$PWD/few/labels
+[base]
+init = $ORW_ROOT/data/models/digits-latent.h5
+[finetune]
+rounds = 3
+[evaluate]
+count = 40
+[run]
+seeds = 1, 2, 3
+[run.orw]
+method = orw
+END
+printf 'claim,quantity,value,runs,test,bound\nMoves,distance,end,orw:0,above,0\n' > long.checks.csv
+go_on() { run "$ORW_ROOT/scripts/dev/run-pending.sh" long.conf "$@"; }
+runs_in() { (cd "$1/long/runs" && echo *); }
+
+go_on first pending --run orw/alpha0-seed2
+is "$status $(runs_in pending)" "0 base orw-alpha0-seed2" "a finished run is kept with its base model"
+go_on second pending
+is "$status $(runs_in second)" "0 base orw-alpha0-seed1 orw-alpha0-seed3" "another machine makes only the missing runs"
+is "$(grep -vc '^#' pending/long/runs/orw-alpha0-seed3/rewards.tsv)" 3 "a kept run has the reward of each round"
+exists pending/long/runs/orw-alpha0-seed3/samples/sheet.png "and samples"
+
+"$ORW" run long.conf --out first > /dev/null 2>&1
+for folder in first pending; do "$ORW_ROOT/analysis/steps.pl" export judge --out $folder; done
+is "$(awk -F '\t' '$2 == "distance" { print $8 }' pending/claims.tsv)" 3 "the configuration's checks count all seeds"
+is "$(cat pending/claims.tsv)" "$(cat first/claims.tsv)" "and give what one machine gives"
+
+go_on third pending --set finetune.rounds=4
+like "$status $err" '^2 .*other settings' "runs of other settings are not mixed in"
+go_on pending ./pending/
+like "$status $err" '^2 .*two folders' "run files stay out of the kept folder"
+mkdir -p blocked/long/runs
+touch blocked/long/runs/orw-alpha0-seed1
+NP=1 go_on blocked none
+is "$((status > 0)) $(runs_in none)" "1 base" "a run that fails is not kept, and no further one starts"
+done_testing
