@@ -270,6 +270,9 @@ cool orw 0 even_digit.score=difference weight.tau=0
 END
     "$steps" draw --out scores --only target_image/figure-3 > /dev/null
     like "$(grep '^labels' scores/figures/data/target_image/figure-3-2.gp)" '"α = 0" "no reward, α = 0"' "the reward's keys do not label a control"
+    printf 'early orw 0 evaluate.every=1 reward_mean:0:2\norw orw 1 evaluate.every=9 reward_mean:0:1\n' | world often mine
+    "$steps" draw --out often --only mine/reward_vs_update > /dev/null
+    like "$(grep '^labels' often/figures/data/mine/reward_vs_update.gp)" '"α = 0" "α = 1"' "nor does the evaluation interval, where α tells runs apart"
 fi
 
 for table in "$ORW_ROOT"/analysis/*/checks.tsv; do

@@ -92,12 +92,13 @@ sub labels_of {
         return join ', ', 'best-of-N', @words if $run->{method} eq 'best_of_n';
         return join ', ', $plain ? () : $run->{method}, is_control($run) ? 'no reward' : (), $alphas ? $alpha : (), @words;
     };
-    # Many keys may come with one change, as with another model: the last ones go while labels stay distinct.
+    # Many keys may come with one change, as with another model: the last ones go while labels stay distinct. One stays, unless it only
+    # concerns the evaluation.
     @keys = sort { !$WORDS{$a} <=> !$WORDS{$b} || $a cmp $b } @keys;
     my @spare = grep { !$WORDS{$_} } reverse @keys;
     for my $key (@spare) {
         my @fewer = grep { $_ ne $key } @keys;
-        @keys = @fewer if @fewer && uniq(map { $label->($_, @fewer) } @runs) == @runs;
+        @keys = @fewer if (@fewer || $alphas && $key =~ /\Aevaluate\./) && uniq(map { $label->($_, @fewer) } @runs) == @runs;
     }
     return map { $label->($_, @keys) } @runs;
 }
