@@ -125,7 +125,7 @@ take_samples() { # take_samples EXPERIMENT
     rm -rf "$at"
     [ -f "$list" ] || return 0
     mkdir -p "$at"
-    columns=$( (cat "$tables/$1"/runs/*/provenance.tsv 2> /dev/null || true) | awk -F '\t' '$1 == "prompts.count" && $2 > 0 { print $2; exit }')
+    columns=$( (cat "$tables/$1"/runs/*/provenance.tsv 2> /dev/null || true) | awk -F '\t' '$1 == "prompts.count" && $2 > 1 { print $2; exit }')
     [ -n "$columns" ] || columns=$(awk 'NR > FNR { exit } !/^#/ { n++ } END { print n }' "$tables/$1"/runs/*/prompts.tsv 2> /dev/null || true)
     for run in base $(cd "$tables/$1/runs" && compgen -G 'base-*' || true) $(shown_runs "$1"); do
         final=$results/$1/runs/$run/samples/final.h5

@@ -120,7 +120,7 @@ sub sheet {
     return if $folder =~ m{/} || has_rows($run);
     my $samples = "$at->{results}/runs/$folder/samples";
     my $prompts = $run->{about}{'prompts.count'} // '';
-    my $columns = $prompts =~ /\A[1-9][0-9]?\z/ ? $prompts : 8;
+    my $columns = $prompts =~ /\A[1-9][0-9]?\z/ && $prompts > 1 ? $prompts : 8;
     $at->{sheets}{$name} //= do {
         my ($done, $said) = !-f "$samples/final.h5" ? (copy("$samples/sheet.png", "$at->{figures}/$name.png"), '')
             : call($at->{orw}, 'grid', "$samples/final.h5", "$at->{figures}/$name.png", '--count', $columns * min($columns, 8), '--columns', $columns, '--scale', 1);
