@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run-pending.sh CONFIG OUT PENDING [OPTION...] - continues an experiment that takes days, on any machine. It makes in OUT the runs that the
+# run-pending.sh CONFIG OUT PENDING [OPTION...] - continues an experiment on images that takes days, on any machine. It makes in OUT the runs that the
 # folder PENDING lacks, seed by seed, and adds the tables and 36 samples of each finished run to PENDING, which is small enough to commit.
 # PENDING is a folder of results for ./reproduce.sh figures and publish-results.sh. The options go to `orw run`.
 # NP: runs at a time (default: all cores). BUILD: the programs.
@@ -42,21 +42,37 @@ keep() { # keep FOLDER
     mv -T "$aside" "$to/runs/$1"
 }
 
+# A run writes a checkpoint before it ends.
+# shellcheck disable=SC2317 # called by traps
+stop() {
+    jobs -p | xargs -r kill -TERM 2> /dev/null || true
+    wait
+    exit 75
+}
+
 run_and_keep() { # run_and_keep JOB FOLDER
     local start=$SECONDS
-    "${run[@]}" --run "$1" < /dev/null
+    "${run[@]}" --run "$1" < /dev/null 9<&- &
+    trap stop TERM
+    wait $!
+    trap '' TERM
     keep "$2"
     printf '%s\trun/%s\t%s\t1\t%d\tdone\n' "$(date -u +%FT%TZ)" "$experiment" "$(basename "$config" .conf)" $((SECONDS - start)) >> "$pending/times.tsv"
 }
 
-"${run[@]}" --stage rewards
-mkdir -p "$to/runs" "$to/published"
+mkdir -p "$to/runs"
+exec 9< "$to"
+flock -n 9 || die "$to: another call is adding runs, expected one at a time"
+comm -23 <(ls "$to/runs") <("$orw" run "$config" --out "$out" --plan 9<&- | cut -f 10,14 | tr '\t' '\n' | sort -u) |
+    while read -r folder; do echo "warning: $to/runs/$folder is no run of $config, but the report will count it" >&2; done
+"${run[@]}" --stage rewards 9<&- # MPI's daemon would hold the lock for a while
 echo "$settings" > "$to/settings.txt"
-perl -I"$root/analysis/lib" -MRepro::Export -le 'print Repro::Export::RULES' > "$to/published/rules.txt"
+rm -f "$to"/experiment*.tsv
 find "$from" -maxdepth 1 -name 'experiment*.tsv' -exec cp -t "$to" {} +
 [ -f "$pending/times.tsv" ] || printf '# when\tstage\tprofile\tranks\tseconds\toutcome\n' > "$pending/times.tsv"
 
 # After a run fails or is stopped, no further one starts.
+trap stop TERM INT
 status=0 running=0
 wait_for_one() {
     wait -n || status=$?

@@ -35,12 +35,26 @@ for folder in first pending; do "$ORW_ROOT/analysis/steps.pl" export judge --out
 is "$(awk -F '\t' '$2 == "distance" { print $8 }' pending/claims.tsv)" 3 "the configuration's checks count all seeds"
 is "$(cat pending/claims.tsv)" "$(cat first/claims.tsv)" "and give what one machine gives"
 
+perl -I"$ORW_ROOT/analysis/lib" -MRepro::Version=is_current -e 'exit !is_current(@ARGV)' "$ORW_ROOT/analysis" "$ORW" pending evidence
+report $? "reproduce.sh judges them by the current rules"
+
+mkdir pending/long/runs/orw-alpha0-seed101
+go_on second pending
+is "$(grep -c 'is no run of' tap.err) $(grep -c 'seed101 is no run of' tap.err)" "1 1" "a kept run that the configuration lacks is named"
+run flock pending/long "$ORW_ROOT/scripts/dev/run-pending.sh" long.conf second pending
+is "$status $(grep -c 'another call' tap.err)" "2 1" "only one call adds runs"
 go_on third pending --set finetune.rounds=4
-like "$status $err" '^2 .*other settings' "runs of other settings are not mixed in"
+is "$status $(grep -c 'other settings' tap.err)" "2 1" "runs of other settings are not mixed in"
 go_on pending ./pending/
 like "$status $err" '^2 .*two folders' "run files stay out of the kept folder"
 mkdir -p blocked/long/runs
 touch blocked/long/runs/orw-alpha0-seed1
 NP=1 go_on blocked none
 is "$((status > 0)) $(runs_in none)" "1 base" "a run that fails is not kept, and no further one starts"
+
+NP=1 "$ORW_ROOT/scripts/dev/run-pending.sh" long.conf "$PWD/endless" stopped --set finetune.rounds=1000000 > /dev/null 2>&1 &
+while [ ! -f endless/long/runs/orw-alpha0-seed1/run.h5 ] && kill -0 $! 2> /dev/null; do sleep 0.2; done
+kill $!
+wait $!
+is "$? $(runs_in stopped) $(pgrep -fc "$PWD/endless")" "75 base 0" "SIGTERM stops the runs too"
 done_testing

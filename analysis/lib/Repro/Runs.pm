@@ -23,10 +23,10 @@ sub read_config {
 
 sub read_evaluations {
     my ($path) = @_;
-    my @rows = read_table($path, 'update') or die "found no evaluation\n";
+    my @rows = read_table($path, 'update') or die "$path: found no evaluation\n";
     for my $row (@rows) {
         my ($bad) = grep { !/\A_/ && !defined number($row->{$_}) && $row->{$_} !~ /\A[-+]?(?:nan|inf)\z/i } sort keys %$row;
-        die(($path =~ s{.*/}{}r) . ": line $row->{_line}: found no number in the column $bad\n") if defined $bad;
+        die "$path: line $row->{_line}: found no number in the column $bad\n" if defined $bad;
     }
     return @rows;
 }

@@ -15,6 +15,8 @@ sub names_current { return -f "$_[0]/rules.txt" && content_of("$_[0]/rules.txt")
 # Files of the releases up to 0.2.0 name no version in their provenance.
 sub is_recent {
     my ($orw, $results) = @_;
+    my $kept = "$results/runs/base/provenance.tsv"; # by scripts/dev/run-pending.sh
+    return 1 if -f $kept && content_of($kept) =~ /^version\t/m;
     my @files = grep { -f } "$results/results/run.h5", map { "$results/runs/$_/run.h5" } grep { !/\.replaced-/ } names_in("$results/runs");
     my @bases = grep { m{/runs/base[^/]*/run\.h5\z} } @files;
     for my $file (@bases, @files) {
