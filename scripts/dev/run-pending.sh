@@ -52,7 +52,7 @@ stop() {
 
 run_and_keep() { # run_and_keep JOB FOLDER
     local start=$SECONDS
-    "${run[@]}" --run "$1" < /dev/null 9<&- &
+    "${run[@]}" --run "$1" --shared < /dev/null 9<&- &
     trap stop TERM
     wait $!
     trap '' TERM

@@ -52,8 +52,10 @@ touch blocked/long/runs/orw-alpha0-seed1
 NP=1 go_on blocked none
 is "$((status > 0)) $(runs_in none)" "1 base" "a run that fails is not kept, and no further one starts"
 
-NP=1 "$ORW_ROOT/scripts/dev/run-pending.sh" long.conf "$PWD/endless" stopped --set finetune.rounds=1000000 > /dev/null 2>&1 &
-while [ ! -f endless/long/runs/orw-alpha0-seed1/run.h5 ] && kill -0 $! 2> /dev/null; do sleep 0.2; done
+"$ORW_ROOT/scripts/dev/run-pending.sh" long.conf "$PWD/endless" stopped --set finetune.rounds=1000000 > endless.log 2>&1 &
+started() { find endless -path '*-seed*/run.h5' 2> /dev/null | wc -l; }
+while [ "$(started)" -lt 2 ] && kill -0 $! 2> /dev/null && ! grep -qs 'error:' endless.log; do sleep 0.2; done
+is "$(started)" 2 "two long runs work side by side"
 kill $!
 wait $!
 is "$? $(runs_in stopped) $(pgrep -fc "$PWD/endless")" "75 base 0" "SIGTERM stops the runs too"
