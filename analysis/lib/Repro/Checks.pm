@@ -11,6 +11,7 @@ use Repro::Measure qw(is_named is_value missing_column takes_two values_of);
 use Repro::Runs qw(parse_selector select_settings uses_paper_loss);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_with_defaults refuse);
+use Repro::Tradeoff qw(constrained parse_constraint sweeps_of);
 our @EXPORT_OK = qw(read_checks evaluate evaluate_row none_fits own_checks);
 
 use constant LEAST_SEEDS => 3;
@@ -31,7 +32,7 @@ sub check_row {
         for (@selectors) {
             my ($group, $alpha, @conditions) = parse_selector($_);
             $expect->($column, !grep({ !/\A[\w.]+=./ } @conditions), 'GROUP/KEY=VALUE:ALPHA');
-            $expect->($column, defined number($alpha // 0), 'GROUP:ALPHA, with a number');
+            $expect->($column, defined number($alpha // 0) || scalar parse_constraint($alpha), 'GROUP:ALPHA, with a number, or GROUP:COLUMN=SHARE%, with a share above 0 and up to 100');
             refuse($row, "$column: found the group '$group', expected one that a profile of the experiment or a run has") if $known->{groups} && !$known->{groups}{$group};
         }
     }
@@ -65,23 +66,36 @@ sub outcome {
     return $near > 0 ? 'holds' : $far > 0 ? 'unclear' : 'fails';
 }
 
+sub lacking_columns {
+    my ($row, $setting) = @_;
+    my ($kept) = parse_constraint($setting->{first}{constraint});
+    return map { missing_column($_, $setting) } $row->{quantity}, $kept // ();
+}
+
 # The row with { n, mean, low, high, outcome, settings }, for a setting and the one that it may be held against. Where there is no number,
 # { problem } says why.
 sub evaluate {
     my ($row, @settings) = @_;
     my @values = values_of(@$row{qw(value quantity)}, @settings);
     my $found = { %{ interval(@values) }, seeds => scalar @values };
-    my ($missing) = map { missing_column($row->{quantity}, $_) } @settings;
+    my ($missing) = map { lacking_columns($row, $_) } @settings;
     $found->{problem} = $missing // (@values ? "no run has a number for $row->{quantity}" : 'the two settings have no seed in common') unless $found->{n};
     return { %$row, %$found, settings => \@settings, outcome => outcome($found, @$row{qw(test bound)}) };
 }
 
 sub not_run { my ($row, %why) = @_; return { %$row, %why, n => 0, seeds => 0, settings => [], outcome => 'not run' } }
 
+sub selected {
+    my ($experiment, $selector) = @_;
+    my ($path, $alpha) = split /:/, $selector, 2;
+    return select_settings($experiment, $selector) unless parse_constraint($alpha);
+    return map { constrained($_, $alpha) } sweeps_of(select_settings($experiment, $path));
+}
+
 # The paper's claims are judged on the paper's loss alone.
 sub settings_for {
     my ($experiment, $row, $selector) = @_;
-    return grep { $row->{own} || uses_paper_loss($_) } select_settings($experiment, $selector);
+    return grep { $row->{own} || uses_paper_loss($_) } selected($experiment, $selector);
 }
 
 sub none_fits {
@@ -92,7 +106,7 @@ sub none_fits {
 
 sub why_no_setting {
     my ($experiment, $selector) = @_;
-    return (problem => "the runs of $selector use the control variate or relabelling, so they decide no claim of the paper") if select_settings($experiment, $selector);
+    return (problem => "the runs of $selector use the control variate or relabelling, so they decide no claim of the paper") if selected($experiment, $selector);
     return (problem => none_fits($experiment, $selector), unmatched => $selector);
 }
 
@@ -102,6 +116,8 @@ sub partners {
     my @alike = grep { $_->{name} eq $setting->{name} && $_ != $setting } @against;
     return @alike ? @alike : @against;
 }
+
+sub selector_of { my ($setting) = @_; return "$setting->{group}:" . ($setting->{first}{constraint} // $setting->{alpha}) . " ($setting->{name})" }
 
 # Of a row with one selector in `runs`.
 sub evaluate_selector {
@@ -117,7 +133,7 @@ sub evaluate_selector {
     for my $setting (@{ $fit{runs} }) {
         for my $partner ($fit{against} ? partners($setting, @{ $fit{against} }) : undef) {
             my %chosen = (runs => $setting, against => $partner);
-            my %labels = map { $_ => "$chosen{$_}{group}:$chosen{$_}{alpha} ($chosen{$_}{name})" } grep { @{ $fit{$_} } > 1 } @columns;
+            my %labels = map { $_ => selector_of($chosen{$_}) } grep { @{ $fit{$_} } > 1 } @columns;
             push @results, evaluate({ %$row, %labels }, @chosen{@columns});
         }
     }

@@ -44,9 +44,9 @@ sub check_users_row {
     my ($row) = @_;
     my $expect = sub { my ($column, $what, $good) = @_; refuse($row, "$column: found '$row->{$column}', expected $what") unless $good };
     my @quantities = split ' ', $row->{quantity};
-    my $count = { pairs => 2, frontier => 2, samples => 0, table => @quantities || 1 }->{ $row->{kind} } // 1;
+    my $count = { pairs => 2, frontier => 2, tradeoff => 2, samples => 0, table => @quantities || 1 }->{ $row->{kind} } // 1;
     $expect->('name', 'up to 64 letters, digits, _ and -', scalar $row->{name} =~ /\A\w[\w-]{0,63}\z/a);
-    $expect->('kind', 'curves, alpha, pairs, frontier, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
+    $expect->('kind', 'curves, alpha, pairs, frontier, tradeoff, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
     $expect->('quantity', "$count of the columns of the evaluations", @quantities == $count);
     $expect->('value', 'base, end, gain or relative', is_value($row->{value}) && !takes_two($row->{value})) if $row->{value} ne '';
     $expect->('place', 'own or folded', scalar $row->{place} =~ /\A(?:own|folded)\z/);
@@ -74,7 +74,7 @@ sub users_figures {
 sub declared_figures {
     my ($results, $experiment) = @_;
     my @rows = read_table("$results->{home}/figures.tsv", qw(name experiment place title kind quantity value runs samples paper caption));
-    is_kind($_->{kind}) or refuse($_, "kind: found '$_->{kind}', expected curves, alpha, pairs, frontier, table, columns, best or a gnuplot script") for @rows;
+    is_kind($_->{kind}) or refuse($_, "kind: found '$_->{kind}', expected curves, alpha, pairs, frontier, tradeoff, table, columns, best or a gnuplot script") for @rows;
     @rows = grep { $_->{experiment} eq $experiment->{name} || $_->{experiment} eq '*' && $experiment->{name} ne 'theory' } @rows;
     for my $column (($experiment->{own}{claims} // '') =~ /(?:\A|,) *([a-z]\w*)/g) {
         next if grep { $_->{kind} eq 'curves' && $_->{quantity} eq $column } @rows;

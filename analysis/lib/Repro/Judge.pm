@@ -88,20 +88,27 @@ sub problems_of {
             grep { !$has_claim{"$_->{claim}\t$_->{case}"} } @$left);
 }
 
+# The paper's experiment whose settings and values apply. The general driver has none, so the suite's finetune-VARIANT takes the claim's.
+sub subject_for {
+    my ($experiment, $claim) = @_;
+    return $experiment->{subject} eq 'finetune' && $experiment->{name} ne 'finetune' ? $claim->{experiment} : $experiment->{subject};
+}
+
 # The experiment's verdicts on the paper's claims. The suite's tables serve all profiles, so missing runs are normal there; of a user's table
 # every row is accounted for.
 sub judge_table {
     my ($results, $experiment, $table, $is_users) = @_;
-    my @stated = grep { $_->{experiment} eq $experiment->{subject} } read_table("$results->{home}/paper/settings.tsv", qw(experiment key stated preset otherwise));
+    my @stated = read_table("$results->{home}/paper/settings.tsv", qw(experiment key stated preset otherwise));
     my $known = known_names($results, $experiment);
     # Every report reads this table, also before the runs that it names are complete: what is missing gets a warning.
     delete @$known{qw(columns groups)} if $table eq ($experiment->{tables}{checks} // '');
     my @checks = map { evaluate_row($experiment, $_, $is_users) } read_checks($table, $known);
     my @verdicts;
     for my $claim (@{ $results->{claims} }) {
-        my $paper = $claim->{experiment} eq $experiment->{subject} ? $claim->{paper} : 'no value known';
+        my $subject = subject_for($experiment, $claim);
+        my $paper = $claim->{experiment} eq $subject ? $claim->{paper} : 'no value known';
         push @verdicts, map { +{ %$_, experiment => $experiment->{name}, title => $claim->{title}, paper => $paper, place => $claim->{_line} } }
-            verdicts($claim->{id}, \@stated, @checks);
+            verdicts($claim->{id}, [ grep { $_->{experiment} eq $subject } @stated ], @checks);
     }
     $experiment->{own_verdicts} = [ own_verdicts($experiment, @checks) ];
     $experiment->{without_verdict} = [ without_verdict([ @verdicts, @{ $experiment->{own_verdicts} } ], @checks) ] if $is_users;

@@ -13,6 +13,7 @@ use Repro::Rows qw(has_rows histograms text_columns most_moved rows_of);
 use Repro::Runs qw(select_settings);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_table write_file write_table);
+use Repro::Tradeoff qw(sweeps_of);
 use Repro::Words qw(for_drawn for_rows labels_of with_interval);
 our @EXPORT_OK = qw(panel_of is_kind);
 
@@ -121,6 +122,12 @@ sub pairs {
 # Each evaluation of these is a result that one could have stopped at.
 sub can_stop { my ($run) = @_; return $run->{method} eq 'best_of_n' || $run->{method} eq 'orw' && $run->{alpha} == 0 && !is_control($run) }
 
+# Of two lists with a value per seed: their means, then the half widths of their intervals.
+sub mean_point {
+    my @both = map { interval(@$_) } @_;
+    return ((map { $_->{mean} } @both), map { $_->{half} // 0 } @both);
+}
+
 # The first quantity against the second, as means over seeds: the path of settings that can stop, and the end of the others.
 sub frontier {
     my ($results, $data, $row, $name, @settings) = @_;
@@ -130,12 +137,30 @@ sub frontier {
         my @runs = values %{ $settings[$s]{by_seed} };
         my ($across, $up) = map { my $quantity = $_; [ map { [ series($_, $quantity) ] } @runs ] } $x, $y;
         my @shown = ((can_stop($settings[$s]{first}) ? 0 .. min(map { $#$_ } @$up) - 1 : ()), -1);
-        my $point = sub { my ($i) = @_; my @both = map { interval(map { $_->[$i] } @$_) } $across, $up; [ (map { $_->{mean} } @both), map { $_->{half} // 0 } @both ] };
+        my $point = sub { my ($i) = @_; [ mean_point(map { [ map { $_->[$i] } @$_ ] } $across, $up) ] };
         write_numbers("$data/$files[$s]", [ $x, $y, "half_$x", "half_$y" ], map { $point->($_) } @shown);
     }
     my @labels = labels_of(@settings);
     return { script => 'frontier.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . ' Lines begin at the base model, and have a small mark at each evaluation.',
         set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@settings)),
+            xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
+}
+
+# The first quantity against the second at the end, as means over seeds: a line through the settings that differ in α alone.
+sub tradeoff {
+    my ($results, $data, $row, $name, @settings) = @_;
+    my ($y, $x) = split ' ', $row->{quantity};
+    my @sweeps = sweeps_of(@settings);
+    my @files = map { "$name.$_.dat" } 1 .. @sweeps;
+    my $point = sub { my ($value, $setting) = @_; mean_point(map { [ values_of($value, $_, $setting) ] } $x, $y) };
+    for my $s (0 .. $#sweeps) {
+        write_numbers("$data/$files[$s]", [ $x, $y, "half_$x", "half_$y", 'alpha' ], [ $point->('base', $sweeps[$s][0]), undef ],
+            map { [ $point->('end', $_), $_->{alpha} ] } @{ $sweeps[$s] });
+    }
+    my @firsts = map { $_->[0] } @sweeps;
+    my @labels = map { join(', ', grep { !/\Aα = / } split /, /) || 'fine-tuned' } labels_of(@firsts);
+    return { script => 'tradeoff.gp', key_rows => key_rows(@labels, 'base model'), method => over_seeds(@settings) . ' The number at each point is its α.',
+        set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@firsts)),
             xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
 }
 
@@ -212,7 +237,7 @@ sub best {
     return { table => "$name.dat", method => 'Of the final samples of all seeds.' . chosen_words(12, $sets->[0]) };
 }
 
-my %KINDS = (curves => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, table => \&table, columns => \&columns, best => \&best);
+my %KINDS = (curves => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, tradeoff => \&tradeoff, table => \&table, columns => \&columns, best => \&best);
 
 sub is_kind { return $KINDS{ $_[0] } || $_[0] eq 'samples' || $_[0] =~ m{\A[a-z/]+\.gp\z} }
 

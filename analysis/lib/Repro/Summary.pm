@@ -34,6 +34,7 @@ sub control_sentence {
     my @shown = grep { $_->{role} eq $role && $_->{shown} ne '' && $_->{n} } @{ $verdict->{checks} };
     return if !@shown || grep { is_control($_->{settings}[0]{first}) } @shown; # the verdict's own words name the control
     my ($quantity, $setting) = ($shown[0]{quantity}, $shown[0]{settings}[0]);
+    return if $setting->{sweep}; # no single α, so no single control
     my @others = $quantity eq 'reward_mean' ? () : map { @{ $_->{settings} } } map { @{ $_->{checks} } } @{ $verdict->{cases} };
     my ($control) = map { control_of($experiment, $_) } $setting, grep { $_->{alpha} == $setting->{alpha} } @others or return;
     my ($with, $without) = map { measured('gain', $quantity, $_)->{mean} } $setting, $control;

@@ -9,7 +9,7 @@ use List::Util qw(first max min uniq);
 use Repro::Controls qw(is_control);
 use Repro::Measure qw(values_of);
 use Repro::Table qw(number);
-use Repro::Words qw(for_drawn grouped model_of percent short with_interval);
+use Repro::Words qw(alpha_words for_drawn grouped model_of percent short with_interval);
 our @EXPORT_OK = qw(verdicts changes_of);
 
 # Is the value one of those listed? A list has words, numbers, and ranges as 0..1.
@@ -74,7 +74,7 @@ sub collapse {
     for my $setting (uniq @settings) {
         my @kept = values_of('relative', 'pairwise_variance', $setting);
         my $halved = grep { defined && $_ < 0.5 } @kept;
-        push @found, "$halved of " . @kept . " seeds at α = $setting->{alpha}" if $halved;
+        push @found, "$halved of " . @kept . ' seeds at ' . alpha_words($setting->{first}) if $halved;
     }
     return @found ? 'mode collapse in ' . join(' and ', @found) : '';
 }
@@ -85,7 +85,7 @@ sub judge_case {
     my %by = map { my $role = $_; $role => [ grep { $_->{role} eq $role } @checks ] } qw(claim judge drift note);
     return if !@{ $by{claim} } || grep { !$_->{n} } @{ $by{claim} };
     my @settings = map { @{ $_->{settings} } } @{ $by{claim} };
-    my @changes = changes_of($stated, @settings);
+    my @changes = changes_of($stated, map { @{ $_->{sweep} // [$_] } } @settings);
     my ($claim, $judge) = map { worst(@$_) } @by{qw(claim judge)};
     my $verdict = $claim eq 'fails' || $judge eq 'fails' ? 'not reproduced' : $claim eq 'open' || $judge eq 'open' ? 'inconclusive'
         : @changes ? 'reproduced with changes' : 'reproduced';

@@ -9,7 +9,7 @@ use List::Util qw(max min uniq);
 use POSIX qw(floor);
 use Repro::Controls qw(is_control);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(short with_interval grouped labels_of model_of data_set_of for_rows for_drawn has_drawn_data percent runs_of verdict_words hacking_words);
+our @EXPORT_OK = qw(alpha_words short with_interval grouped labels_of model_of data_set_of for_rows for_drawn has_drawn_data percent runs_of verdict_words hacking_words);
 
 sub decimals { my ($x, $digits) = @_; return $x ? max(0, $digits - 1 - floor(log(abs $x) / log 10 + 1e-9)) : 0 }
 sub fixed { my ($x, $places) = @_; return sprintf('%.*f', $places, $x) =~ s/\A-(?=[0.]*\z)//r =~ s/\A-/−/r }
@@ -74,6 +74,8 @@ sub affects {
     return !is_control($run) || $key ne 'weight.tau' && index($key, ($run->{config}{reward} // '') . '.') != 0;
 }
 
+sub alpha_words { my ($run) = @_; return $run->{constraint} ? 'α that keeps ' . join ' of ', reverse split /=/, $run->{constraint} : "α = $run->{alpha}" }
+
 # A label for each of the settings that stand in one figure: what tells them apart.
 sub labels_of {
     my @settings = @_;
@@ -82,13 +84,13 @@ sub labels_of {
     my @keys = uniq sort map { /\Arun\.(\w+\.\w+|adapters)\z/ ? $1 : () } map { keys %{ $_->{about} } } @runs;
     @keys = grep { my $key = $_; uniq(map { $value->($_, $key) } grep { affects($key, $_) } @runs) > 1 } 'reward', @keys;
     my $rivals = grep { $_->{method} !~ /\A(?:orw|offline|control)\z/ } @runs;
-    my $alphas = uniq(map { $_->{alpha} } @runs) > 1 || !@keys;
+    my $alphas = uniq(map { alpha_words($_) } @runs) > 1 || !@keys;
     my $label = sub {
         my ($run, @keys) = @_;
         my @told = grep { my ($owner) = /\A(\w+)\./; !$owner || $owner eq $run->{method} || !grep { $_->{method} eq $owner } @runs } @keys;
         my @words = map { my $text = $value->($run, $_); ($WORDS{"$_=$text"} // $WORDS{$_} // "$_ = {}") =~ s/\{\}/$text/r } grep { affects($_, $run) } @told;
         my $plain = $run->{method} =~ /\A(?:orw|control)\z/ && (!$rivals || is_control($run));
-        my $alpha = number($run->{config}{'finetune.target_distance'}) ? "adaptive α from $run->{alpha}" : "α = $run->{alpha}";
+        my $alpha = number($run->{config}{'finetune.target_distance'}) ? "adaptive α from $run->{alpha}" : alpha_words($run);
         return join ', ', 'best-of-N', @words if $run->{method} eq 'best_of_n';
         return join ', ', $plain ? () : $run->{method}, is_control($run) ? 'no reward' : (), $alphas ? $alpha : (), @words;
     };

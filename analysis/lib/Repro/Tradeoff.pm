@@ -1,0 +1,60 @@
+package Repro::Tradeoff;
+
+# Methods trade reward for diversity at different rates of α, so they are compared where they keep equally much of it. A selector asks for
+# that with a constraint in place of its α, as in orw:dino_variety=80%.
+
+use strict;
+use warnings;
+use Exporter 'import';
+use List::Util qw(all reduce uniq);
+use Repro::Table qw(number);
+our @EXPORT_OK = qw(parse_constraint constrained sweeps_of);
+
+# The column and the share of its base value to keep; nothing for any other text. The base model always meets a constraint.
+sub parse_constraint {
+    my ($text) = @_;
+    my ($column, $percent) = ($text // '') =~ /\A(\w+)=([0-9]+(?:\.[0-9]+)?)%\z/ or return;
+    return $percent > 0 && $percent <= 100 ? ($column, $percent / 100) : ();
+}
+
+# Lists of the settings that differ in α alone, each from the largest α down.
+sub sweeps_of {
+    my @settings = @_;
+    return map { my $name = $_; [ sort { $b->{alpha} <=> $a->{alpha} } grep { $_->{name} eq $name } @settings ] } uniq map { $_->{name} } @settings;
+}
+
+sub between {
+    my ($from, $to, $share) = @_;
+    my %row;
+    for my $column (grep { !/\A_/ } keys %$to) {
+        my ($x, $y) = map { scalar number($_->{$column}) } $from, $to;
+        $row{$column} = defined $x && defined $y ? $x + $share * ($y - $x) : 'nan';
+    }
+    return \%row;
+}
+
+# On the straight lines through these evaluations, the point of the highest mean reward that meets the constraint. It has no numbers
+# if one of the runs has diverged.
+sub best_point {
+    my ($column, $share, @rows) = @_;
+    return {} unless all { defined number($_) } map { @$_{ $column, 'reward_mean' } } @rows;
+    my @spare = map { $_->{$column} - $share * $rows[0]{$column} } @rows;
+    my @crossings = map { between(@rows[ $_ - 1, $_ ], $spare[ $_ - 1 ] / ($spare[ $_ - 1 ] - $spare[$_])) } grep { $spare[ $_ - 1 ] * $spare[$_] < 0 } 1 .. $#rows;
+    return (reduce { $b->{reward_mean} > $a->{reward_mean} ? $b : $a } @rows[ grep { $spare[$_] >= 0 } 0 .. $#rows ], @crossings) // {};
+}
+
+# A sweep as one setting, whose runs end at their best point. The base model stands for an infinite α. Only seeds with all runs count.
+sub constrained {
+    my ($sweep, $constraint) = @_;
+    my ($column, $share) = parse_constraint($constraint);
+    my %by_seed;
+    for my $seed (keys %{ $sweep->[0]{by_seed} }) {
+        my @runs = map { $_->{by_seed}{$seed} // () } @$sweep;
+        next if @runs < @$sweep;
+        my $base = $runs[0]{rows}[0];
+        $by_seed{$seed} = { %{ $runs[0] }, rows => [ $base, best_point($column, $share, $base, map { $_->{rows}[-1] } @runs) ] };
+    }
+    return { %{ $sweep->[0] }, first => { %{ $sweep->[0]{first} }, constraint => $constraint }, by_seed => \%by_seed, sweep => $sweep };
+}
+
+1;

@@ -1,0 +1,39 @@
+# shellcheck shell=sh
+# tradeoff.t - methods compared at equal diversity, on runs whose answers are worked out by hand.
+. "$ORW_ROOT/tests/tap.sh"
+steps=$ORW_ROOT/analysis/steps.pl
+runs=out/figures/data/mine/runs
+"$ORW_ROOT/tests/analysis/world.pl" out mine <<END
+a orw 0 reward_mean:1:9:0 spread:2:1:0 right:0:0.2:0
+a orw 0.5 reward_mean:1:5:0 spread:2:1.8:0 right:0:0.6:0
+a orw 2 reward_mean:1:2:0 spread:2:1.9:0 right:0:0.1:0
+b raft 0 reward_mean:1:20:0 spread:2:0.1:0
+b raft 1 reward_mean:1:9:0 spread:2:0.4:0
+c reft 0 reward_mean:1:3:0 spread:2:1.7:0
+c reft 1 reward_mean:1:4:0 spread:2:1.9:0
+END
+# found QUANTITY,VALUE,RUNS,AGAINST: its mean, number of seeds and outcome.
+found() {
+    printf 'claim,quantity,value,runs,against,test,bound,shown\nA,%s,above,0,{}\n' "$1" > checks.csv
+    "$steps" judge --out out --checks mine=checks.csv && awk -F '\t' '$1 == "A" { print $5, $8, $9; exit }' out/claims.tsv
+}
+is "$(found reward_mean,end,a:spread=80%,)" "6 3 holds" "a spread of 1.6 lies a quarter of the way from α = 0.5 to α = 0"
+is "$(found right,gain,a:spread=80%,)" "0.5 3 holds" "other columns are taken at the same point"
+is "$(found reward_mean,end,b:spread=80%,)" "3 3 holds" "where no α keeps enough, the line to the base model counts"
+is "$(found reward_mean,end,c:spread=80%,)" "4 3 holds" "where all keep enough, the best one counts"
+is "$(found reward_mean,end,a:spread=100%,)" "1 3 holds" "the base model keeps everything"
+is "$(found reward_mean,difference,b:spread=80%,a:spread=80%)" "-3 3 fails" "a method that leads by collapsing is behind at equal diversity"
+like "$(found reward_mean,end,a:spraed=80%, 2>&1)" "no column 'spraed'" "a misspelt column is named"
+like "$(found reward_mean,end,d:spread=80%, 2>&1)" "the group 'd'" "so is a missing group"
+for share in 0.8 0% 120%; do fails "line 2: runs: .*SHARE%" "the share $share" found "reward_mean,end,a:spread=$share,"; done
+
+printf 'name\tkind\tquantity\nx\ttradeoff\treward_mean spread\n' > out/figures/data/mine/figures.tsv
+"$steps" draw --out out --only mine/x > /dev/null
+is "$(tail -n +2 out/figures/data/mine/x.1.dat | cut -f 1,2,5 | xargs)" "2 1 nan 1.9 2 2 1.8 5 0.5 1 9 0" "a figure's line goes from the base model down to α = 0"
+like "$(cat out/figures/mine/x.svg)" '>raft<' "and is named by its method"
+
+sed -i '$s/\t9\t/\tnan\t/' $runs/a-alpha0-seed3/evaluation.tsv
+is "$(found reward_mean,end,a:spread=80%,)" "6 2 not tested" "a seed with a diverged run has no number"
+sed -i '/^b-alpha0-seed1/d' $runs.tsv
+is "$(found reward_mean,end,b:spread=80%,)" "3 2 not tested" "a seed that lacks an α does not count"
+done_testing
