@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
 # run-pending.sh CONFIG OUT PENDING [OPTION...] - continues an experiment on images that takes days, on any machine. It makes in OUT the runs that the
-# folder PENDING lacks, seed by seed, and adds the tables and 36 samples of each finished run to PENDING, which is small enough to commit.
+# folder PENDING lacks, seed by seed, and adds the tables and a grid of samples of each finished run to PENDING, which is small enough to commit.
 # PENDING is a folder of results for ./reproduce.sh figures and publish-results.sh. The options go to `orw run`.
-# NP: runs at a time (default: all cores). BUILD: the programs.
+# NP: runs at a time (default: all cores). GRID: the grid's rows and columns (default: 6). BUILD: the programs.
 set -euo pipefail
 export LC_ALL=C
 root=$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../..
@@ -14,9 +14,10 @@ die() {
     exit 2
 }
 [ $# -ge 3 ] || die "found $# arguments, expected CONFIG OUT PENDING"
-config=$1 out=$2 pending=$3 cores=${NP:-$(nproc)} orw=${BUILD:-$root/build}/bin/orw
+config=$1 out=$2 pending=$3 cores=${NP:-$(nproc)} grid=${GRID:-6} orw=${BUILD:-$root/build}/bin/orw
 shift 3
 [[ $cores =~ ^[1-9][0-9]*$ ]] || die "NP: found '$cores', expected a whole number from 1 up"
+[[ $grid =~ ^[1-9][0-9]?$ ]] || die "GRID: found '$grid', expected a whole number from 1 to 99"
 [ "$(realpath -m -- "$out")" != "$(realpath -m -- "$pending")" ] || die "found $out as both OUT and PENDING, expected two folders"
 [ -x "$orw" ] || die "$orw: missing, expected it built (make build)"
 run=("$orw" run "$config" --out "$out" "$@")
@@ -38,7 +39,7 @@ keep() { # keep FOLDER
     "$orw" export "$file" evaluation > "$aside/evaluation.tsv"
     [[ $1 != *-seed* ]] || "$orw" export "$file" metrics | rewards_by_block > "$aside/rewards.tsv"
     [ ! -d "$from/others/$1" ] || "$orw" export "$from/others/$1/run.h5" evaluation > "$aside/others.tsv"
-    "$orw" grid "$from/runs/$1/samples/final.h5" "$aside/samples/sheet.png" --count 36 --columns 6 --scale 1 > /dev/null
+    "$orw" grid "$from/runs/$1/samples/final.h5" "$aside/samples/sheet.png" --count $((grid * grid)) --columns "$grid" --scale 1 > /dev/null
     mv -T "$aside" "$to/runs/$1"
 }
 

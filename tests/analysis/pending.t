@@ -25,10 +25,11 @@ runs_in() { (cd "$1/long/runs" && echo *); }
 
 go_on first pending --run orw/alpha0-seed2
 is "$status $(runs_in pending)" "0 base orw-alpha0-seed2" "a finished run is kept with its base model"
-go_on second pending
+GRID=2 go_on second pending
 is "$status $(runs_in second)" "0 base orw-alpha0-seed1 orw-alpha0-seed3" "another machine makes only the missing runs"
 is "$(grep -vc '^#' pending/long/runs/orw-alpha0-seed3/rewards.tsv)" 3 "a kept run has the reward of each round"
-exists pending/long/runs/orw-alpha0-seed3/samples/sheet.png "and samples"
+digits_in() { perl -0777 -ne 'print join "x", map { int $_ / 28 } unpack "x16 N N"' "pending/long/runs/orw-alpha0-$1/samples/sheet.png"; }
+is "$(digits_in seed2) $(digits_in seed3)" "6x6 2x2" "and as many samples as GRID asks for"
 
 "$ORW" run long.conf --out first > /dev/null 2>&1
 for folder in first pending; do "$ORW_ROOT/analysis/steps.pl" export judge --out $folder; done
