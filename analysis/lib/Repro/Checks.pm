@@ -33,6 +33,7 @@ sub check_row {
             my ($group, $alpha, @conditions) = parse_selector($_);
             $expect->($column, !grep({ !/\A[\w.]+=./ } @conditions), 'GROUP/KEY=VALUE:ALPHA');
             $expect->($column, defined number($alpha // 0) || scalar parse_constraint($alpha), 'GROUP:ALPHA, with a number, or GROUP:COLUMN=SHARE%, with a share above 0 and up to 100');
+            $expect->($column, !parse_constraint($alpha), "one α with the value $row->{value}") if $row->{value} =~ /\A(?:lead|at_equal_reward)\z/;
             refuse($row, "$column: found the group '$group', expected one that a profile of the experiment or a run has") if $known->{groups} && !$known->{groups}{$group};
         }
     }
@@ -76,6 +77,8 @@ sub lacking_columns {
 # { problem } says why.
 sub evaluate {
     my ($row, @settings) = @_;
+    my @alphas = uniq map { join ', ', reverse map { $_->{alpha} } @{ $_->{sweep} } } grep { $_->{sweep} } @settings;
+    return not_run($row, problem => "found α = $alphas[0] against α = $alphas[1], expected the same in both groups") if @alphas > 1;
     my @values = values_of(@$row{qw(value quantity)}, @settings);
     my $found = { %{ interval(@values) }, seeds => scalar @values };
     my ($missing) = map { lacking_columns($row, $_) } @settings;

@@ -67,10 +67,11 @@ my %WORDS = ('weight.tau' => 'τ = {}', 'even_digit.score' => '{} reward', 'weig
     'behaviour.refresh' => 'refresh every {}', 'tilt.beta' => 'β = {}', reward => '{}', 'base.init' => '{}', 'reward.text' => '{}',
     'weight.normalise=none' => 'raw weights', 'weight.normalise=mean' => 'weights of mean 1');
 
-# Best-of-N has no weights, and neither τ nor the reward's own keys affect a control.
+# Best-of-N has no weights, RAFT and ReFT have no τ, and neither τ nor the reward's own keys affect a control.
 sub affects {
     my ($key, $run) = @_;
     return $key !~ /\Aweight\./ if $run->{method} eq 'best_of_n';
+    return $key ne 'weight.tau' if $run->{method} =~ /\Ar[ae]ft\z/;
     return !is_control($run) || $key ne 'weight.tau' && index($key, ($run->{config}{reward} // '') . '.') != 0;
 }
 
