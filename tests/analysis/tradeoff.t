@@ -4,13 +4,15 @@
 steps=$ORW_ROOT/analysis/steps.pl
 runs=out/figures/data/mine/runs
 "$ORW_ROOT/tests/analysis/world.pl" out mine <<END
-a orw 0 reward_mean:1:9:0 spread:2:1:0 right:0:0.2:0
-a orw 0.5 reward_mean:1:5:0 spread:2:1.8:0 right:0:0.6:0
-a orw 2 reward_mean:1:2:0 spread:2:1.9:0 right:0:0.1:0
+* weight.tau=1
+a orw 0 reward_mean:1:9:0 spread:2:1:0 right:0:0.2:0 weight.tau=9
+a orw 0.5 reward_mean:1:5:0 spread:2:1.8:0 right:0:0.6:0 weight.tau=9
+a orw 2 reward_mean:1:2:0 spread:2:1.9:0 right:0:0.1:0 weight.tau=9
 b raft 0 reward_mean:1:20:0 spread:2:0.1:0
-b raft 1 reward_mean:1:9:0 spread:2:0.4:0
-c reft 0 reward_mean:1:3:0 spread:2:1.7:0
-c reft 1 reward_mean:1:4:0 spread:2:1.9:0
+b raft 0.5 reward_mean:1:15:0 spread:2:0.2:0
+b raft 2 reward_mean:1:9:0 spread:2:0.4:0
+c reft 0 reward_mean:1:3:0 spread:2:1.7:0 bytes_mean:1000:100:0
+c reft 1 reward_mean:1:4:0 spread:2:1.9:0 bytes_mean:1000:400:0
 END
 # found QUANTITY,VALUE,RUNS,AGAINST: its mean, number of seeds and outcome.
 found() {
@@ -23,6 +25,9 @@ is "$(found reward_mean,end,b:spread=80%,)" "3 3 holds" "where no α keeps enoug
 is "$(found reward_mean,end,c:spread=80%,)" "4 3 holds" "where all keep enough, the best one counts"
 is "$(found reward_mean,end,a:spread=100%,)" "1 3 holds" "the base model keeps everything"
 is "$(found reward_mean,difference,b:spread=80%,a:spread=80%)" "-3 3 fails" "a method that leads by collapsing is behind at equal diversity"
+is "$(found reward_mean,end,c:kilobytes=80%,)" "2 3 holds" "a derived quantity can be kept too"
+like "$(found reward_mean,difference,c:spread=80%,a:spread=80% 2>&1)" "not judged: found α = 0, 1 against α = 0, 0.5, 2" "groups with different α are not compared"
+fails "against: .*expected one α" "a value that needs a training path" found spread,at_equal_reward,a:2,b:spread=80%
 like "$(found reward_mean,end,a:spraed=80%, 2>&1)" "no column 'spraed'" "a misspelt column is named"
 like "$(found reward_mean,end,d:spread=80%, 2>&1)" "the group 'd'" "so is a missing group"
 for share in 0.8 0% 120%; do fails "line 2: runs: .*SHARE%" "the share $share" found "reward_mean,end,a:spread=$share,"; done
@@ -30,10 +35,20 @@ for share in 0.8 0% 120%; do fails "line 2: runs: .*SHARE%" "the share $share" f
 printf 'name\tkind\tquantity\nx\ttradeoff\treward_mean spread\n' > out/figures/data/mine/figures.tsv
 "$steps" draw --out out --only mine/x > /dev/null
 is "$(tail -n +2 out/figures/data/mine/x.1.dat | cut -f 1,2,5 | xargs)" "2 1 nan 1.9 2 2 1.8 5 0.5 1 9 0" "a figure's line goes from the base model down to α = 0"
-like "$(cat out/figures/mine/x.svg)" '>raft<' "and is named by its method"
+like "$(cat out/figures/mine/x.svg)" '>raft<' "and is named by its method, without a τ that it does not use"
 
 sed -i '$s/\t9\t/\tnan\t/' $runs/a-alpha0-seed3/evaluation.tsv
 is "$(found reward_mean,end,a:spread=80%,)" "6 2 not tested" "a seed with a diverged run has no number"
 sed -i '/^b-alpha0-seed1/d' $runs.tsv
 is "$(found reward_mean,end,b:spread=80%,)" "3 2 not tested" "a seed that lacks an α does not count"
+
+# The suite's Table 1 on photographs. RAFT and ReFT end at the same diversity as ORW, with a gain of 1 where ORW's is 3.
+for group in 'cool orw -1' 'orw orw 3' 'sharp orw 3' 'raft raft 1' 'reft reft 1'; do
+    for point in 0:0.5 0.3:0.87 1:0.95; do
+        echo "${group% *} ${point%:*} reward=clip weight.normalise=mean reward_mean:0:${group##* } dino_share:0:${group##* }" \
+            "dino_variety:1:${point#*:} pairwise_variance:1:${point#*:}"
+    done
+done | "$ORW_ROOT/tests/analysis/world.pl" dogs finetune-photos
+"$steps" judge --out dogs --checks "finetune-photos=$ORW_ROOT/experiments/finetune-photos/evidence.checks.tsv"
+like "$(grep ^C8 dogs/verdicts.tsv | cut -f 3,5,6 | tr '\t' '|')" "^CLIP score.*|reproduced with changes|normalised weights$" "the general driver's C8 is held against the paper's settings"
 done_testing
