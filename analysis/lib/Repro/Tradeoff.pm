@@ -1,6 +1,6 @@
 package Repro::Tradeoff;
 
-# Methods trade reward for diversity at different rates of α, so they are compared where they keep equally much of it. A selector asks for
+# One α does not cost every method the same diversity, so methods are compared where they keep the same share of it. A selector asks for
 # that with a constraint in place of its α, as in orw:dino_variety=80%.
 
 use strict;
@@ -11,7 +11,7 @@ use Repro::Measure qw(series);
 use Repro::Table qw(number);
 our @EXPORT_OK = qw(parse_constraint constrained sweeps_of);
 
-# The quantity and the share of its base value to keep; nothing for any other text. The base model always meets a constraint.
+# The quantity and the share of its base value to keep; nothing for any other text.
 sub parse_constraint {
     my ($text) = @_;
     my ($quantity, $percent) = ($text // '') =~ /\A(\w+)=([0-9]+(?:\.[0-9]+)?)%\z/ or return;
