@@ -30,6 +30,7 @@ orw_status orw_config_parse(const orw_option *option, const char *origin, const 
 /* What the option accepts: "a real in [0, 1]". */
 void orw_config_expectation(const orw_option *option, char *text, size_t capacity);
 setting *orw_config_find(const orw_config *config, const char *key); /* NULL: not declared */
+void orw_config_remove_line(orw_config *config, int i);              /* of config->lines */
 
 /* Where the comment of a line begins, or else the line's end. */
 char *orw_config_comment(char *line);

@@ -50,6 +50,34 @@ static size_t name_length(const char *text) {
     return *text == '[' ? strlen(text) : strcspn(text, "=:");
 }
 
+static bool is_inherited(const ini_state *state, const orw_config_line *line) {
+    const size_t length = strlen(state->path);
+    return strncmp(line->origin, state->path, length) != 0 || line->origin[length] != ':';
+}
+
+/* The parent's named sections go, with its lines about them, such as run.only. The file's own such lines stay. */
+static void forget_parents_sections(ini_state *state) {
+    orw_config *config = state->config;
+    bool has_own = false;
+    for (int i = config->line_count - 1; i >= 0; i--) {
+        const orw_config_line *line = config->lines[i];
+        if (!strchr(line->section, '.') && (*line->name ? !is_inherited(state, line) : has_own))
+            has_own = true;
+        else
+            orw_config_remove_line(config, i);
+    }
+    state->has_parents_sections = false;
+}
+
+/* So that the file can give this key another value. */
+static void forget_parents_line(const ini_state *state, const char *key) {
+    for (int i = state->config->line_count - 1; i >= 0; i--) {
+        const orw_config_line *line = state->config->lines[i];
+        if (is_inherited(state, line) && strcmp(ORW_FORMAT("%s.%s", line->section, line->name), key) == 0)
+            orw_config_remove_line(state->config, i);
+    }
+}
+
 /* A section that the user names, [run.NAME], counts even without any keys. */
 static orw_status begin_section(ini_state *state, const char *text) {
     orw_config *config = state->config;
@@ -57,9 +85,7 @@ static orw_status begin_section(ini_state *state, const char *text) {
     bool taken = false;
     snprintf(state->section, sizeof state->section, "%.*s", (int)strlen(text) - 2, text + 1);
     if (!strchr(text, '.') || !config->alias) return ORW_OK;
-    while (state->has_parents_sections && config->line_count > 0)
-        orw_config_forget(config, config->lines[0]->section, NULL);
-    state->has_parents_sections = false;
+    if (state->has_parents_sections) forget_parents_sections(state);
     snprintf(key, sizeof key, "%s.", state->section);
     snprintf(origin, sizeof origin, "%s:%d", state->path, state->number);
     return config->alias(config->alias_context, config, origin, key, "", &taken);
@@ -144,6 +170,7 @@ static orw_status take_key(ini_state *state, const char *name) {
     setting *target = orw_config_find(state->config, key);
     if (target && target->line) return refuse(state, "%s is given a second time, first in line %d", key, target->line);
     snprintf(origin, sizeof origin, "%s:%d", state->path, state->number);
+    if (state->has_parents_sections) forget_parents_line(state, key);
     ORW_CALL(!target && strcmp(key, "inherit") == 0 ? inherit(state) : assign(state, target, origin, key));
     state->has_keys = true;
     if (target) target->line = state->number;

@@ -55,13 +55,18 @@ orw_status orw_config_keep(orw_config *config, orw_config_line line) {
     return ORW_OK;
 }
 
+void orw_config_remove_line(orw_config *config, int i) {
+    orw_config_line **at = &config->lines[i];
+    free(*at);
+    memmove(at, at + 1, (size_t)(--config->line_count - i) * sizeof *at);
+}
+
 /* From the end: `section` may be the text of the head, which comes first. */
 void orw_config_forget(orw_config *config, const char *section, const char *name) {
     const int head = index_of(config, section, "");
     for (int i = config->line_count - 1; i >= head; i--) {
-        orw_config_line **at = &config->lines[i];
-        if (strcmp((*at)->section, section) != 0 || (name && strcmp((*at)->name, name) != 0)) continue;
-        free(*at);
-        memmove(at, at + 1, (size_t)(--config->line_count - i) * sizeof *at);
+        const orw_config_line *line = config->lines[i];
+        if (strcmp(line->section, section) == 0 && (!name || strcmp(line->name, name) == 0))
+            orw_config_remove_line(config, i);
     }
 }
