@@ -179,7 +179,7 @@ typedef struct orw_finetune_state {
         double flow, w2, norm, left_out, loss_evaluations;
     } sums; /* over the round's updates so far; 8 bytes each, as a checkpoint holds them */
     bool warned;
-    bool told_constant[ORW_MOST_REWARDS];
+    bool told_constant[ORW_MOST_REWARDS], told_empty;
     double phase[ORW_PHASES], phase_started, began;
     orw_work work;
     orw_table *metrics, *evaluation, *timing; /* the work's */

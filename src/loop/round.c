@@ -91,9 +91,27 @@ static float loss_scale(const orw_finetune_state *state) {
     return most > 0x1p96f ? 0x1p-40f : 1;
 }
 
+/* Once: a method's threshold, such as ReFT's, can lie above every reward. Constant rewards have their own warning. */
+static void warn_of_empty_selection(orw_finetune_state *state) {
+    const orw_batch *batch = state->batch;
+    float least = INFINITY, most = -INFINITY;
+    if (!state->method.shares || state->told_empty) return;
+    for (int i = 0; i < batch->plan.batch; i++) {
+        if (batch->weight[i] > 0) return;
+        least = fminf(least, batch->reward[i]);
+        most = fmaxf(most, batch->reward[i]);
+    }
+    if (least >= most) return;
+    state->told_empty = true;
+    orw_warn("round %d: %s selects no sample, so the reward teaches nothing in this round; expected a lower "
+             "threshold or a larger finetune.batch",
+             batch->round, state->method.name);
+}
+
 orw_status orw_finetune_weigh(orw_finetune_state *state) {
     if (state->batch->log_ratio) ORW_CALL(estimate_drift(state));
     ORW_CALL(orw_adapt_and_weigh(state));
+    warn_of_empty_selection(state);
     orw_take_common(&state->method, state->batch);
     state->loss_scale = loss_scale(state);
     if (state->sums.updates == 0) orw_baseline_begin(&state->baseline);

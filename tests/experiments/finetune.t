@@ -226,6 +226,10 @@ like "$(cat one.log)" "warning: round 0: no weight exp(12 . reward) is above [0-
 one --set reward=brightness --set weight.tau=80 --set sweep.orw=1 --set weight.control_limit=local --set finetune.rounds=1 --out much
 like "$(cat one.log)" "warning: round 0: .*mean weight.*alpha = 1.*weight.normalise=mean" "so are those that leave alpha no weight"
 like "$(cat one.log)" "warning: weight.control_limit = local does nothing: weight.control_variate is 0" "and a limit of nothing"
+for margin in 0 3; do # none of 8 samples can lie 3 standard deviations above their mean
+    one --set sweep.orw= --set sweep.reft=0 --set reft.margin=$margin --set finetune.rounds=2 --out margin$margin
+    is "$? $(grep -c '^warning: round .*reft selects no sample' one.log)" "0 $((margin / 3))" "ReFT warns once of rounds that select nothing: margin $margin"
+done
 one --set solver.guidance=3 --set finetune.rounds=1 --out guided
 is "$? $(grep -c '^warning: solver.guidance = 3 does nothing here' one.log)" "0 1" "guidance of a model without conditions is told of"
 # ---- a reward that fails is mended, and the run goes on
