@@ -12,5 +12,4 @@ set xtics tic_step(1.5 * (STATS_max_y - STATS_min_x))
 plot for [i = 1:words(files)] word(files, i) using 1:2:3:4 with xyerrorbars pointtype 0 linecolor rgb "#AA".colour(style(i))[2:] notitle, \
      for [i = 1:words(files)] word(files, i) using 1:2 with linespoints linewidth 1.5 pointtype shape(style(i)) pointsize 0.7 \
          linecolor rgb colour(style(i)) title word(labels, i), \
-     for [i = 1:words(files)] word(files, i) every ::1 using 1:2:5 with labels left offset 0.4, 0.5 textcolor rgb colour(style(i)) notitle, \
      word(files, 1) every ::0::0 using 1:2 with points pointtype 7 pointsize 1.1 linecolor rgb base_colour title "base model"

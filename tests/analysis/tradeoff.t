@@ -35,6 +35,7 @@ for share in 0.8 0% 120%; do fails "line 2: runs: .*SHARE%" "the share $share" f
 printf 'name\tkind\tquantity\nx\ttradeoff\treward_mean spread\n' > out/figures/data/mine/figures.tsv
 "$steps" draw --out out --only mine/x > /dev/null
 is "$(tail -n +2 out/figures/data/mine/x.1.dat | cut -f 1,2,5 | xargs)" "2 1 nan 1.9 2 2 1.8 5 0.5 1 9 0" "a figure's line goes from the base model down to α = 0"
+like "$(cat out/figures/mine/x.about)" 'through α = 2, 0.5, 0 or through 1, 0\.' "as its caption says"
 like "$(cat out/figures/mine/x.svg)" '>raft<' "and is named by its method, without a τ that it does not use"
 
 sed -i '$s/\t9\t/\tnan\t/' $runs/a-alpha0-seed3/evaluation.tsv

@@ -159,7 +159,9 @@ sub tradeoff {
     }
     my @firsts = map { $_->[0] } @sweeps;
     my @labels = map { join(', ', grep { !/\Aα = / } split /, /) || 'fine-tuned' } labels_of(@firsts);
-    return { script => 'tradeoff.gp', key_rows => key_rows(@labels, 'base model'), method => over_seeds(@settings) . ' The number at each point is its α.',
+    my @alphas = uniq map { join ', ', map { $_->{alpha} } @$_ } @sweeps;
+    return { script => 'tradeoff.gp', key_rows => key_rows(@labels, 'base model'),
+        method => over_seeds(@settings) . ' Each line leads from the base model through α = ' . join(' or through ', @alphas) . '.',
         set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@firsts)),
             xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
 }
