@@ -179,8 +179,8 @@ const orw_option orw_finetune_options[] = {
     {"samples.every", ORW_INT, "rounds", "20", 0, 1e9, NULL,
      "interval for saving training samples; 0: save only the final evaluation's samples", ORW_STAGE_FINETUNE},
     {"samples.cache", ORW_TEXT, "", "", 0, 0, NULL,
-     "a folder that keeps the rounds drawn from the base model, so that runs of one seed draw them once; a relative "
-     "path begins in the experiment's results. It changes no result",
+     "a folder that keeps the rounds drawn from the base model and their scores by built-in rewards, so that runs of "
+     "one seed compute them once; a relative path begins in the experiment's results. It changes no result",
      ORW_STAGE_LATER ORW_INCIDENTAL},
     {"policies.every", ORW_INT, "rounds", "0", 0, 1e9, NULL,
      "interval for saving the policy in policies/; 0: save only the final one, as policy.h5", ORW_STAGE_FINETUNE},

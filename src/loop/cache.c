@@ -1,5 +1,6 @@
 /* cache.c - samples.cache: runs of one seed draw the same samples for as long as they draw from the reference. A round
- * of those is kept in a folder named by all that decides it, so a run has the same bits with and without the cache. */
+ * of those is kept in a folder named by all that decides it, and its scores in another, so a run has the same bits
+ * with and without the cache. */
 #include <errno.h>
 #include <inttypes.h>
 #include <stdlib.h>
@@ -11,17 +12,36 @@
 
 enum { ROWS = ORW_ROW_BROKEN - ORW_ROW_EVALUATIONS + 1 }; /* of the ledger, which drawing fills */
 
-/* Of a line of the run's identity. What is not known to come after the drawing counts: it only costs a hit. */
-static bool decides_samples(const orw_config *config, const char *line) {
-    static const char *const later[] = {"reward", "clip.", "even_digit.", "python.", "dino", "evaluate."};
+static const char *const names[] = {[ORW_CACHE_SAMPLES] = "samples", [ORW_CACHE_SCORES] = "scores"};
+
+static bool begins_with_any(const char *line, const char *const *prefixes) {
+    for (; *prefixes; prefixes++)
+        if (strncmp(line, *prefixes, strlen(*prefixes)) == 0) return true;
+    return false;
+}
+
+/* Of a line of the run's identity. What is not known to come later counts: it only costs a hit. */
+static bool decides(const orw_config *config, const char *line, orw_cache_entry entry) {
+    static const char *const scoring[] = {"reward", "clip.", "even_digit.", NULL};
+    static const char *const later[] = {"python.", "dino", "evaluate.", NULL};
     const orw_option *option = orw_config_option(config, ORW_FORMAT("%.*s", (int)strcspn(line, " \n"), line));
-    for (size_t i = 0; i < sizeof later / sizeof *later; i++)
-        if (strncmp(line, later[i], strlen(later[i])) == 0) return false;
-    return !option || orw_option_decides(option, ORW_STAGE_EVALUATE);
+    if (begins_with_any(line, scoring)) return entry == ORW_CACHE_SCORES;
+    return !begins_with_any(line, later) && (!option || orw_option_decides(option, ORW_STAGE_EVALUATE));
+}
+
+/* The samples themselves count, since another type of CPU may have drawn them again. */
+static void describe_scoring(const orw_sample_set *set, FILE *out) {
+    const size_t bytes = (size_t)set->batch->plan.batch * set->batch->D * sizeof(float);
+    fprintf(out, "samples = %016" PRIx64 "\nprompts = %d\n", orw_digest(orw_pool_rows(set->x1), bytes, 0),
+            set->prompts);
+    for (int p = 0; p < set->batch->parts; p++) {
+        const orw_reward *reward = set->setup->rewards->part[p].reward;
+        fprintf(out, "part %d = %s %s\n", p, reward->name, reward->identity);
+    }
 }
 
 /* Caller frees; NULL: no memory. */
-static char *identity_of(const orw_sample_set *set) {
+static char *identity_of(const orw_sample_set *set, orw_cache_entry entry) {
     const orw_finetune_setup *setup = set->setup;
     const orw_place *place = setup->place;
     const orw_conditions *conditions = &setup->conditions;
@@ -32,7 +52,7 @@ static char *identity_of(const orw_sample_set *set) {
     if (!out) return NULL;
     for (const char *line = place->identity; *line;) {
         const int length = (int)strcspn(line, "\n");
-        if (decides_samples(place->config, line)) fprintf(out, "%.*s\n", length, line);
+        if (decides(place->config, line, entry)) fprintf(out, "%.*s\n", length, line);
         line += length + (line[length] != '\0');
     }
     fprintf(out, "sources = %s\nseed = %" PRIu64 "\nround = %d\nbatch = %d\npiece = %d\nclamp = %d\n",
@@ -43,49 +63,65 @@ static char *identity_of(const orw_sample_set *set) {
     if (conditions->count)
         fprintf(out, "conditions = %016" PRIx64 "\n",
                 orw_digest(conditions->values, (size_t)conditions->count * (size_t)conditions->width * sizeof(int), 0));
+    if (entry == ORW_CACHE_SCORES) describe_scoring(set, out);
     if (fclose(out) == 0) return text;
     free(text);
     return NULL;
 }
 
-/* The round as a checkpoint of these two arrays, and its folder. */
-static orw_status list(const orw_sample_set *set, float *ledger, float *samples, orw_checkpoint **checkpoint,
-                       char folder[ORW_PATH]) {
+/* Where an entry lies in the set. */
+typedef struct extent {
+    float *done, *results; /* in the ledger: rows of `done`, and their results right behind them */
+    size_t result_count, sample_floats;
+} extent;
+
+static extent extent_of(const orw_sample_set *set, orw_cache_entry entry) {
+    const size_t count = (size_t)set->batch->plan.batch;
+    if (entry == ORW_CACHE_SAMPLES)
+        return (extent){orw_ledger_row(set, ORW_ROW_DRAWN), orw_ledger_row(set, ORW_ROW_EVALUATIONS), ROWS * count,
+                        count * set->batch->D};
+    float *scores = orw_ledger_row(set, ORW_ROW_SCORED + set->batch->parts);
+    return (extent){orw_ledger_row(set, ORW_ROW_SCORED), scores, set->ledger_size - (size_t)(scores - set->ledger), 0};
+}
+
+/* The entry as a checkpoint of these two arrays, and its folder. */
+static orw_status list(const orw_sample_set *set, orw_cache_entry entry, float *ledger, float *samples,
+                       orw_checkpoint **checkpoint, char folder[ORW_PATH]) {
     const orw_place *place = set->setup->place;
     const char *cache = orw_config_raw(place->config, "samples.cache");
-    const size_t count = (size_t)set->batch->plan.batch;
-    ORW_LOCAL(orw_free) char *identity = identity_of(set);
+    const extent at = extent_of(set, entry);
+    ORW_LOCAL(orw_free) char *identity = identity_of(set, entry);
     if (!identity) return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
     if (snprintf(folder, ORW_PATH, "%s%s%s/%016" PRIx64, *cache == '/' ? "" : place->directory,
                  *cache == '/' ? "" : "/../../", cache, orw_digest(identity, strlen(identity), 0)) >= ORW_PATH)
         return orw_error(ORW_ERR_INPUT, "the name is too long");
     ORW_CALL(orw_checkpoint_create(checkpoint));
     ORW_CALL(orw_checkpoint_add_identity(*checkpoint, "identity", identity));
-    ORW_CALL(orw_checkpoint_add_floats(*checkpoint, "ledger", ledger, ROWS * count));
-    return orw_checkpoint_add_floats(*checkpoint, "samples", samples, count * set->batch->D);
+    ORW_CALL(orw_checkpoint_add_floats(*checkpoint, "ledger", ledger, at.result_count));
+    return at.sample_floats ? orw_checkpoint_add_floats(*checkpoint, "samples", samples, at.sample_floats) : ORW_OK;
 }
 
 /* Rank 0. The set may hold pieces of an interrupted round, which a damaged file must not overwrite. */
-static orw_status read_round(orw_sample_set *set, bool *found) {
-    const size_t count = (size_t)set->batch->plan.batch, numbers = count * set->batch->D;
+static orw_status read_entry(orw_sample_set *set, orw_cache_entry entry, bool *found) {
+    const extent at = extent_of(set, entry);
     char folder[ORW_PATH];
     ORW_LOCAL(orw_checkpoint_destroy) orw_checkpoint *checkpoint = NULL;
-    ORW_LOCAL(orw_free) float *samples = malloc((numbers + ROWS * count) * sizeof *samples);
-    if (!samples) return orw_error(ORW_ERR_SYSTEM, "no memory for %zu samples", count);
-    ORW_CALL(list(set, samples + numbers, samples, &checkpoint, folder));
+    ORW_LOCAL(orw_free) float *values = malloc((at.sample_floats + at.result_count) * sizeof *values);
+    if (!values) return orw_error(ORW_ERR_SYSTEM, "no memory for %d %s", set->batch->plan.batch, names[entry]);
+    ORW_CALL(list(set, entry, values + at.sample_floats, values, &checkpoint, folder));
     ORW_CALL(orw_checkpoint_load(checkpoint, folder, found));
     if (!*found) return ORW_OK;
-    memcpy(orw_pool_rows(set->x1), samples, numbers * sizeof *samples);
-    memcpy(orw_ledger_row(set, ORW_ROW_EVALUATIONS), samples + numbers, ROWS * count * sizeof *samples);
-    for (size_t i = 0; i < count; i++) orw_ledger_row(set, ORW_ROW_DRAWN)[i] = 1;
+    memcpy(orw_pool_rows(set->x1), values, at.sample_floats * sizeof *values);
+    memcpy(at.results, values + at.sample_floats, at.result_count * sizeof *values);
+    for (float *done = at.done; done < at.results; done++) *done = 1;
     return ORW_OK;
 }
 
 /* Rank 0. Other processes may write the same round at the same time, so each has a folder of its own. */
-static orw_status write_round(const orw_sample_set *set) {
+static orw_status write_entry(const orw_sample_set *set, orw_cache_entry entry) {
     char folder[ORW_PATH], own[ORW_PATH + 16], written[ORW_PATH + 64], path[ORW_PATH + 64];
     ORW_LOCAL(orw_checkpoint_destroy) orw_checkpoint *checkpoint = NULL;
-    ORW_CALL(list(set, orw_ledger_row(set, ORW_ROW_EVALUATIONS), orw_pool_rows(set->x1), &checkpoint, folder));
+    ORW_CALL(list(set, entry, extent_of(set, entry).results, orw_pool_rows(set->x1), &checkpoint, folder));
     ORW_CALL(orw_make_directories(folder));
     snprintf(own, sizeof own, "%s/XXXXXX", folder);
     if (!mkdtemp(own)) return orw_error(ORW_ERR_SYSTEM, "%s: %s", folder, strerror(errno));
@@ -98,26 +134,40 @@ static orw_status write_round(const orw_sample_set *set) {
     return status;
 }
 
-bool orw_cache_applies(const orw_sample_set *set) {
-    if (set->steps || !orw_asks_for(set->setup->place->config, "samples.cache")) return false;
-    return orw_samples_done(set, ORW_ROW_DRAWN) < set->batch->plan.batch;
+/* A user's reward may be random, or depend on files that no identity covers. */
+static bool is_built_in(const orw_reward *reward) {
+    const orw_reward *kind;
+    for (int i = 0; (kind = orw_reward_kind(i)); i++)
+        if (kind->score == reward->score) return !kind->argument;
+    return false;
 }
 
-orw_status orw_cache_load(orw_sample_set *set, bool *found) {
+bool orw_cache_applies(const orw_sample_set *set, orw_cache_entry entry) {
+    if (set->steps || !orw_asks_for(set->setup->place->config, "samples.cache")) return false;
+    for (int p = 0; p < set->batch->parts && entry == ORW_CACHE_SCORES; p++)
+        if (!is_built_in(set->setup->rewards->part[p].reward)) return false;
+    return orw_samples_done(set, entry == ORW_CACHE_SCORES ? ORW_ROW_SCORED : ORW_ROW_DRAWN) < set->batch->plan.batch;
+}
+
+orw_status orw_cache_load(orw_sample_set *set, orw_cache_entry entry, bool *found) {
     const orw_place *place = set->setup->place;
+    const extent at = extent_of(set, entry);
     *found = false;
-    if (orw_comm_rank(place->comm) == 0 && read_round(set, found) != ORW_OK) {
-        orw_warn("samples.cache: %s is drawn again: %s", set->pace->stage, orw_error_text());
+    if (orw_comm_rank(place->comm) == 0 && read_entry(set, entry, found) != ORW_OK) {
+        orw_warn("samples.cache: %s is %s again: %s", set->pace->stage, entry == ORW_CACHE_SCORES ? "scored" : "drawn",
+                 orw_error_text());
         *found = false;
     }
     ORW_CALL(orw_comm_broadcast(place->comm, found, sizeof *found));
     if (!*found) return ORW_OK;
-    orw_log("%s: %s takes its samples from samples.cache", place->directory, set->pace->stage);
-    ORW_CALL(orw_comm_broadcast(place->comm, set->ledger, set->ledger_size * sizeof *set->ledger));
-    return orw_pool_broadcast(set->x1);
+    orw_log("%s: %s takes its %s from samples.cache", place->directory, set->pace->stage, names[entry]);
+    const size_t floats = (size_t)(at.results - at.done) + at.result_count;
+    ORW_CALL(orw_comm_broadcast(place->comm, at.done, floats * sizeof *at.done));
+    return at.sample_floats ? orw_pool_broadcast(set->x1) : ORW_OK;
 }
 
-void orw_cache_save(const orw_sample_set *set) {
-    if (orw_comm_rank(set->pace->comm) == 0 && write_round(set) != ORW_OK)
+void orw_cache_save(const orw_sample_set *set, orw_cache_entry entry) {
+    if (set->blanked) return; /* these are no longer the samples that were scored */
+    if (orw_comm_rank(set->pace->comm) == 0 && write_entry(set, entry) != ORW_OK)
         orw_warn("samples.cache: %s is not kept: %s", set->pace->stage, orw_error_text());
 }

@@ -14,14 +14,21 @@ static orw_status turn_conditions(orw_finetune_state *state) {
                                                                 (int)(state->round * size % conditions->count)));
 }
 
-static orw_status draw_batch(orw_finetune_state *state) {
-    const bool cached = !state->behaviour.moved && orw_cache_applies(&state->samples);
+/* The step finds all its pieces done if samples.cache has them. */
+static orw_status with_cache(orw_finetune_state *state, orw_cache_entry entry,
+                             orw_status (*step)(orw_finetune_state *state)) {
+    const bool cached = !state->search && !state->behaviour.moved && orw_cache_applies(&state->samples, entry);
     bool found = false;
-    if (cached) ORW_CALL(orw_cache_load(&state->samples, &found));
-    ORW_CALL(orw_draw_samples(&state->samples, &state->sampler, state->setup->seed,
-                              orw_config_bool(state->setup->place->config, "finetune.clamp")));
-    if (cached && !found) orw_cache_save(&state->samples);
+    if (cached) ORW_CALL(orw_cache_load(&state->samples, entry, &found));
+    ORW_CALL(step(state));
+    if (cached && !found) orw_cache_save(&state->samples, entry);
     return ORW_OK;
+}
+
+static orw_status draw_batch(orw_finetune_state *state) {
+    if (state->search) return orw_search_draw(state);
+    return orw_draw_samples(&state->samples, &state->sampler, state->setup->seed,
+                            orw_config_bool(state->setup->place->config, "finetune.clamp"));
 }
 
 orw_status orw_finetune_draw(orw_finetune_state *state) {
@@ -30,7 +37,7 @@ orw_status orw_finetune_draw(orw_finetune_state *state) {
     const orw_field *policy = state->behaviour.moved ? &state->behaviour.field : &state->reference;
     orw_sample_set_begin(&state->samples, policy, ORW_PURPOSE_DRAW, (int)state->round);
     ORW_CALL(orw_finetune_resume_samples(state, &state->samples));
-    ORW_CALL(state->search ? orw_search_draw(state) : draw_batch(state));
+    ORW_CALL(with_cache(state, ORW_CACHE_SAMPLES, draw_batch));
     orw_finetune_clock(state, ORW_PHASE_SAMPLE);
     return ORW_OK;
 }
@@ -56,9 +63,12 @@ static void warn_of_constants(orw_finetune_state *state) {
     }
 }
 
+static orw_status score_batch(orw_finetune_state *state) {
+    return state->pairs ? orw_relabel_score(state) : orw_score_samples(&state->samples, state->setup->seed);
+}
+
 orw_status orw_finetune_score(orw_finetune_state *state) {
-    const orw_status status =
-        state->pairs ? orw_relabel_score(state) : orw_score_samples(&state->samples, state->setup->seed);
+    const orw_status status = with_cache(state, ORW_CACHE_SCORES, score_batch);
     if (status != ORW_OK) return orw_finetune_save_on_failure(state, status);
     if (state->search) ORW_CALL(orw_comm_agree(state->comm, orw_search_add(state, &state->samples)));
     if (!state->search || state->round == 0) warn_of_constants(state); /* later batches may be filled with copies */

@@ -88,11 +88,14 @@ orw_status orw_partial_save(orw_sample_set *set);
 orw_status orw_partial_load(orw_sample_set *set);
 void orw_partial_remove(const orw_place *place);
 
-/* ---- cache.c: a round's samples of the reference, in samples.cache. A cache that fails is warned of. ---- */
+/* ---- cache.c: the rounds drawn from the reference, in samples.cache. A cache that fails is warned of. ---- */
 
-/* Before any piece is worked on: is there a cache, something left to draw, and no rollout to keep? */
-bool orw_cache_applies(const orw_sample_set *set);
-orw_status orw_cache_load(orw_sample_set *set, bool *found); /* collective */
-void orw_cache_save(const orw_sample_set *set);              /* after orw_draw_samples; rank 0 writes */
+typedef enum orw_cache_entry { ORW_CACHE_SAMPLES, ORW_CACHE_SCORES } orw_cache_entry;
+
+/* Before any piece is worked on: is there a cache, something left to do, and no rollout to keep? Only the scores of
+ * built-in rewards are kept. */
+bool orw_cache_applies(const orw_sample_set *set, orw_cache_entry entry);
+orw_status orw_cache_load(orw_sample_set *set, orw_cache_entry entry, bool *found); /* collective */
+void orw_cache_save(const orw_sample_set *set, orw_cache_entry entry); /* after drawing or scoring; rank 0 writes */
 
 #endif

@@ -1,4 +1,4 @@
-# cache.t - samples.cache: runs of one seed draw the base model's samples once, and have the bits of runs without it.
+# cache.t - samples.cache: runs of one seed draw and score the base model's samples once, and have the bits of runs without it.
 . "$ORW_ROOT/tests/tap.sh"
 program=$BUILD/bin/finetune
 config=$ORW_ROOT/experiments/finetune/smoke.conf
@@ -12,6 +12,7 @@ go() { # go FOLDER OPTION...: orw at two values of alpha, and offline
     $launch "$program" "$config" $small --out "$folder" "$@" > log 2>&1
     status=$?
     hits=$(grep -c 'takes its samples from samples.cache' log)
+    score_hits=$(grep -c 'takes its scores from samples.cache' log)
 }
 results() { # results FOLDER: the weights, and the metrics with their count of evaluations
     for run in "$1"/finetune/runs/*-seed*; do
@@ -26,7 +27,7 @@ go plain
 wanted=$(results plain)
 is "$status $hits $(echo "$wanted" | grep -c .)" "0 0 9" "without a cache: three runs of two rounds"
 go cached --set samples.cache=cache
-is "$status $hits $(entries cached/finetune/cache)" "0 2 2" "three runs draw their first round once; only offline keeps its second"
+is "$status $hits $score_hits $(entries cached/finetune/cache)" "0 2 2 4" "three runs draw and score their first round once; only offline keeps its second"
 is "$(results cached)" "$wanted" "to the same bits"
 go cached
 like "$status $(grep -c 'replaced' log)" "^0 0$" "the key is no part of a run's identity"
@@ -35,14 +36,18 @@ cache=samples.cache=$PWD/cached/finetune/cache
 launch="$ORW_MPIRUN -n 2"
 go ranks --set "$cache"
 launch=
-is "$status $hits" "0 4" "another folder of results finds them by an absolute path, on two ranks"
+is "$status $hits $score_hits" "0 4 4" "another folder of results finds them by an absolute path, on two ranks"
 is "$(results ranks)" "$wanted" "to the same bits"
 
 go later --set "$cache" --set reward=jpeg_size --set weight.tau=9 --set finetune.rate=1e-3
 is "$status $hits" "0 4" "reward, tau and learning rate do not decide the samples"
+is "$score_hits" 2 "but another reward scores them again"
+go sharper --set "$cache" --set weight.tau=9 --set finetune.rate=1e-3
+is "$status $score_hits" "0 4" "while tau and learning rate do not decide the scores"
 if has_python numpy; then
     go python --set "$cache" --set "reward=python:$ORW_ROOT/examples/symmetry.py" --set "python.interpreter=$(command -v python3)"
     is "$status $hits" "0 4" "nor does Python's interpreter"
+    is "$score_hits" 0 "a user's reward is always called"
 else
     skip "python3 has no NumPy"
 fi
@@ -55,14 +60,28 @@ for score in probability logit; do
         --set "samples.cache=$PWD/digits" --set "even_digit.score=$score" -v > log 2>&1
 done
 is "$(grep -c 'takes its samples from samples.cache' log)" 1 "nor a reward's own key"
+is "$(grep -c 'takes its scores from samples.cache' log)" 0 "which does decide the scores"
 for setting in run.seeds=2 solver.steps=3 finetune.batch=8 finetune.clamp=true parallel.piece=1 pretrain.updates=9; do
     go "$setting" --set "$cache" --set "$setting" --set finetune.rounds=1 --set run.orw.alpha=0
     is "$status $hits" "0 1" "$setting does: of two runs only the second finds them"
 done
 
+text_run() { # text_run FOLDER TEXT OPTION...: a sum of two rewards
+    folder=$1 text=$2
+    shift 2
+    go "$folder" --set "reward=clip + 0.1*brightness" --set "clip.model=$ORW_ROOT/tests/texts/fixtures/clip" --set "reward.text=$text" \
+        --set finetune.rounds=1 --set run.orw.alpha=0 "$@"
+}
+text_run uncached "a dog"
+text_run cat "a cat" --set "$cache"
+text_run dog "a dog" --set "$cache"
+is "$status $hits $score_hits" "0 2 1" "another text shares the samples, but not the scores"
+is "$(results dog)" "$(results uncached)" "each part of a sum comes back to the same bits"
+
 for file in cached/finetune/cache/*/checkpoint.h5; do truncate -s 3000 "$file"; done
 go damaged --set "$cache"
 is "$status $hits $(grep -c '^warning: samples.cache: round . is drawn again' log)" "0 2 2" "a damaged round is drawn again and replaced"
+is "$score_hits $(grep -c '^warning: samples.cache: round . is scored again' log)" "2 2" "as are its scores"
 is "$(results damaged)" "$wanted" "to the same bits"
 : > file
 go blocked --set "samples.cache=$PWD/file"
