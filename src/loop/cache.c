@@ -29,11 +29,15 @@ static bool decides(const orw_config *config, const char *line, orw_cache_entry 
     return !begins_with_any(line, later) && (!option || orw_option_decides(option, ORW_STAGE_EVALUATE));
 }
 
-/* The samples themselves count, since another type of CPU may have drawn them again. */
+/* The samples themselves count, since another type of CPU may have drawn them again. Names of classes serve as
+ * captions, and a model's digest does not cover them. */
 static void describe_scoring(const orw_sample_set *set, FILE *out) {
+    const orw_dictionary *about = set->setup->place->about;
+    const char *classes = about ? orw_dictionary_get(about, "data.classes") : NULL;
     const size_t bytes = (size_t)set->batch->plan.batch * set->batch->D * sizeof(float);
     fprintf(out, "samples = %016" PRIx64 "\nprompts = %d\n", orw_digest(orw_pool_rows(set->x1), bytes, 0),
             set->prompts);
+    if (classes) fprintf(out, "classes = %016" PRIx64 "\n", orw_digest(classes, strlen(classes), 0));
     for (int p = 0; p < set->batch->parts; p++) {
         const orw_reward *reward = set->setup->rewards->part[p].reward;
         fprintf(out, "part %d = %s %s\n", p, reward->name, reward->identity);
