@@ -79,7 +79,7 @@ sub paper_by_alpha {
     return map { /\Aalpha=(.*)/ && defined $of{$_} ? [ $1, $of{$_} - $from ] : () } sort keys %of;
 }
 
-# A value against alpha, over the settings of one group, and a second line for their controls.
+# A value against alpha, over the settings of one group. Their controls get no line, since they may skip most alphas.
 sub alpha {
     my ($results, $data, $row, $name, @settings) = @_;
     my $value = $row->{value} || 'end';
@@ -97,7 +97,7 @@ sub alpha {
     my $base = $value eq 'gain' ? 0 : interval(values_of('base', $row->{quantity}, $settings[0]))->{mean} || '';
     return { script => 'compression/alpha.gp', key_rows => 2 + @files, method => over_seeds(@settings),
         set => { files => "@files", labels => [ 'here', 'no reward' ], ylabel => ($value eq 'gain' ? 'gain in ' : '') . $quantity->{words}, level => '', level_label => '', base => $base,
-            least => $value eq 'gain' ? '' : $quantity->{least}, paper => @paper ? "$name.paper.dat" : '' } };
+            joined => 1, least => $value eq 'gain' ? '' : $quantity->{least}, paper => @paper ? "$name.paper.dat" : '' } };
 }
 
 # The first quantity against the second, a line per run.
