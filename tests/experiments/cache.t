@@ -74,9 +74,11 @@ text_run() { # text_run FOLDER TEXT OPTION...: a sum of two rewards
 }
 text_run uncached "a dog"
 text_run cat "a cat" --set "$cache"
+launch="$ORW_MPIRUN -n 2"
 text_run dog "a dog" --set "$cache"
+launch=
 is "$status $hits $score_hits" "0 2 1" "another text shares the samples, but not the scores"
-is "$(results dog)" "$(results uncached)" "each part of a sum comes back to the same bits"
+is "$(results dog)" "$(results uncached)" "the parts of a sum that two ranks have cached give the bits of one rank without a cache"
 
 for file in cached/finetune/cache/*/checkpoint.h5; do truncate -s 3000 "$file"; done
 go damaged --set "$cache"
