@@ -84,8 +84,7 @@ static extent extent_of(const orw_sample_set *set, orw_cache_entry entry) {
     if (entry == ORW_CACHE_SAMPLES)
         return (extent){orw_ledger_row(set, ORW_ROW_DRAWN), orw_ledger_row(set, ORW_ROW_EVALUATIONS), ROWS * count,
                         count * set->batch->D};
-    float *scores = orw_ledger_row(set, ORW_ROW_SCORED + set->batch->parts);
-    return (extent){orw_ledger_row(set, ORW_ROW_SCORED), scores, set->ledger_size - (size_t)(scores - set->ledger), 0};
+    return (extent){orw_ledger_row(set, ORW_ROW_SCORED), orw_ledger_scores(set), orw_ledger_score_count(set), 0};
 }
 
 /* The entry as a checkpoint of these two arrays, and its folder. */

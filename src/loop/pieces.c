@@ -25,14 +25,6 @@ static int piece_of(const orw_finetune_setup *setup, int part) {
     return orw_reward_piece(setup->rewards->part[part].reward, setup->place->config);
 }
 
-static float *scores_of(const orw_sample_set *set) {
-    return orw_ledger_row(set, ORW_ROW_SCORED + set->batch->parts);
-}
-
-static size_t score_count(const orw_sample_set *set) {
-    return (size_t)set->batch->plan.batch * (size_t)(set->prompts ? set->prompts : 1) * (size_t)set->batch->parts;
-}
-
 static orw_scored samples_of(const scoring *self, int first, int count) {
     const orw_conditions *each = &self->set->setup->conditions;
     const int prompts = self->set->prompts;
@@ -58,7 +50,7 @@ static orw_status score_piece(void *context, int first, int count) {
     for (int p = 0; p < parts; p++) {
         if (piece_of(set->setup, p) != self->asked) continue;
         ORW_CALL(call_reward(self, p, &samples));
-        for (int i = 0; i < samples.count; i++) scores_of(set)[(samples.first + i) * parts + p] = self->one[i];
+        for (int i = 0; i < samples.count; i++) orw_ledger_scores(set)[(samples.first + i) * parts + p] = self->one[i];
     }
     return ORW_OK;
 }
@@ -123,7 +115,7 @@ static orw_status check_part(const scoring *self, int part) {
         const orw_scored samples = samples_of(self, self->start + piece / cuts * shard + within, size);
         ORW_CALL(call_reward(self, part, &samples));
         for (int i = 0; i < samples.count; i++) {
-            const float first = scores_of(self->set)[(samples.first + i) * batch->parts + part];
+            const float first = orw_ledger_scores(self->set)[(samples.first + i) * batch->parts + part];
             if (scores_agree(first, self->one[i])) continue;
             warn_of_difference(self, part, samples.first + i, first, self->one[i]);
             return ORW_OK;
@@ -182,13 +174,13 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     self.start = orw_decodes_locally(setup) ? batch->start : 0;
     ORW_CALL(run_scoring(&self, first, wanted));
     if (!check) return ORW_OK;
-    ORW_CALL(orw_merge(comm, score_count(set), scores_of(set)));
+    ORW_CALL(orw_merge(comm, orw_ledger_score_count(set), orw_ledger_scores(set)));
     return orw_deal(comm, 1, check_parts, &self); /* rank 0 works and the others sleep */
 }
 
 orw_status orw_score_pieces(const orw_sample_set *set, float *part) {
     const orw_batch *batch = set->batch;
-    const size_t count = score_count(set);
+    const size_t count = orw_ledger_score_count(set);
     bool check;
     ORW_CALL(is_check_due(set, &check));
     for (int p = 0; p < batch->parts; p++) {
@@ -196,7 +188,7 @@ orw_status orw_score_pieces(const orw_sample_set *set, float *part) {
         while (piece_of(set->setup, first) != piece_of(set->setup, p)) first++;
         if (first == p) ORW_CALL(score_parts(set, p, check));
     }
-    ORW_CALL(orw_merge(set->setup->place->comm, count, scores_of(set)));
-    memcpy(part, scores_of(set), count * sizeof *part);
+    ORW_CALL(orw_merge(set->setup->place->comm, count, orw_ledger_scores(set)));
+    memcpy(part, orw_ledger_scores(set), count * sizeof *part);
     return ORW_OK;
 }

@@ -31,8 +31,7 @@ static orw_status open_batch(orw_sample_set *set, int count, int parts) {
     ORW_CALL(orw_batch_set_conditions(set->batch, conditions, 0));
     ORW_CALL(repeat_conditions(set));
     ORW_CALL(orw_batch_set_parts(set->batch, parts));
-    set->ledger_size =
-        (size_t)count * (ORW_ROW_SCORED + (size_t)parts * (1 + (size_t)(set->prompts ? set->prompts : 1)));
+    set->ledger_size = (size_t)count * (ORW_ROW_SCORED + (size_t)parts) + orw_ledger_score_count(set);
     set->ledger = calloc(set->ledger_size, sizeof *set->ledger);
     if (orw_decodes_locally(setup))
         set->images = malloc(((size_t)set->batch->local * orw_image_size(setup) + 1) * sizeof(float));
@@ -95,6 +94,14 @@ orw_status orw_gather_filled(const orw_sample_set *set, const orw_pool *pool) {
 
 float *orw_ledger_row(const orw_sample_set *set, int row) {
     return set->ledger + (size_t)row * (size_t)set->batch->plan.batch;
+}
+
+float *orw_ledger_scores(const orw_sample_set *set) {
+    return orw_ledger_row(set, ORW_ROW_SCORED + set->batch->parts);
+}
+
+size_t orw_ledger_score_count(const orw_sample_set *set) {
+    return (size_t)set->batch->plan.batch * (size_t)(set->prompts ? set->prompts : 1) * (size_t)set->batch->parts;
 }
 
 int orw_samples_done(const orw_sample_set *set, int row) {

@@ -56,6 +56,8 @@ const int *orw_sample_conditions(const orw_sample_set *set, int first);
 /* Every rank gets the rows of a pool that the `work` of orw_fill_row has written. Collective. */
 orw_status orw_gather_filled(const orw_sample_set *set, const orw_pool *pool);
 float *orw_ledger_row(const orw_sample_set *set, int row);
+float *orw_ledger_scores(const orw_sample_set *set); /* [samples, prompts or 1, parts] */
+size_t orw_ledger_score_count(const orw_sample_set *set);
 int orw_samples_done(const orw_sample_set *set, int row); /* by such a row of `done`, as far as this rank knows */
 /* A pass of the network over all samples, whose `done` is this row. Afterwards every rank has the results, which `work`
  * writes into the next one. Collective. */
