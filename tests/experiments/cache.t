@@ -80,6 +80,16 @@ launch=
 is "$status $hits $score_hits" "0 2 1" "another text shares the samples, but not the scores"
 is "$(results dog)" "$(results uncached)" "the parts of a sum that two ranks have cached give the bits of one rank without a cache"
 
+# What a run leaves that is killed while it writes an entry.
+cp -R cached/finetune/cache killed
+for entry in killed/*; do
+    mkdir "$entry/AbCdEf"
+    head -c 3000 "$entry/checkpoint.h5" > "$entry/AbCdEf/checkpoint.h5"
+    rm "$entry/checkpoint.h5"
+done
+go after-kill --set "samples.cache=$PWD/killed"
+is "$status $hits $score_hits $(grep -c '^warning: samples.cache' log)" "0 2 2 0" "half-written entries are not read, and do not block new ones"
+
 for file in cached/finetune/cache/*/checkpoint.h5; do truncate -s 3000 "$file"; done
 go damaged --set "$cache"
 is "$status $hits $(grep -c '^warning: samples.cache: round . is drawn again' log)" "0 2 2" "a damaged round is drawn again and replaced"

@@ -86,6 +86,14 @@ report $? "the reward that is logged is that of each sample's own prompt"
 holds "($(last clip-all loss_flow) / $(last clip-own loss_flow) - 1)^2 < 0.05"
 report $? "and the loss a mean over the pairs"
 
+cached() { # cached FOLDER RELABEL: prints the cache's hits of scores, and the digest
+    run $clip --set finetune.rounds=1 --set finetune.rate=5e-3 --set weight.tau=10 --set "samples.cache=$PWD/cache" --set "finetune.relabel=$2" --out "$1"
+    echo "$(cat tap.out tap.err | grep -c 'takes its scores from samples.cache') $(digest "$1" || echo "none in $1")"
+}
+scored=$(cached scored true)
+is "$(cached reused true)" "1 ${scored#0 }" "samples.cache keeps the scores under all prompts"
+like "$(cached single false) $(grep -c '^warning: samples.cache' tap.err)" "^0 .*xxh64.* 0$" "apart from those under a sample's own prompt"
+
 run $clip --set reward.text=frog --out blind
 like "$err" "^warning: finetune.relabel" "a reward that ignores the prompt is warned of"
 
