@@ -18,6 +18,9 @@ is "$? $(printf '%s\n' "$found" | tail -n 1 | tr -c '0-9' ' ' | xargs)" "0 1 3 2
 like "$(printf '%s\n' "$found" | sed '1,/^Result: PASS/d' | xargs)" 'none.t.*no lathe.*some.t.*no drill' "after the result and the reasons"
 TMPDIR=scratch tree/tests/run bad > /dev/null 2>&1
 is "$? $(ls tree/scratch)" "1 " "a check that fails gives status 1, and no scratch folder stays"
+toy tidy 'is "$(find "$ORW_TEST_TMP/.." -maxdepth 1 -type d -name "tests_*" | wc -l)" 1 alone'
+JOBS=1 tree/tests/run good tidy > /dev/null 2>&1
+is $? 0 "a test's scratch folder is gone when the next test starts"
 is "$(ending_of bad good)" "tests/toy/bad.t: not ok 1 - two
 #   found: 1
 #   expected: 2

@@ -20,19 +20,19 @@ static void reference(const struct problem *p, double *y) {
     const int before = p->option[0] == HALVE ? 0 : 1, stride = p->option[0] == 1 ? 1 : 2;
     const int height = x[1] * times, width = x[2] * times;
     const int rows = (height + stride - 1) / stride, columns = (width + stride - 1) / stride;
-    for (int i = 0; i < x[0] * rows * columns; i++)
-        for (int n = 0; n < outputs; n++) {
-            const int image = i / (rows * columns), row = i / columns % rows, column = i % columns;
-            double sum = p->inputs > 2 ? p->value[2][n] : 0;
-            for (int tap = 0; tap < 9; tap++) {
-                const int r = row * stride + tap / 3 - before, s = column * stride + tap % 3 - before;
-                if (r < 0 || r >= height || s < 0 || s >= width) continue;
-                for (int c = 0; c < channels; c++)
-                    sum += p->value[0][((image * x[1] + r / times) * x[2] + s / times) * channels + c] *
-                           p->value[1][(tap * channels + c) * outputs + n];
+    for (int i = 0; i < x[0] * rows * columns; i++, y += outputs) {
+        const int image = i / (rows * columns), row = i / columns % rows, column = i % columns;
+        for (int n = 0; n < outputs; n++) y[n] = p->inputs > 2 ? p->value[2][n] : 0;
+        for (int tap = 0; tap < 9; tap++) {
+            const int r = row * stride + tap / 3 - before, s = column * stride + tap % 3 - before;
+            if (r < 0 || r >= height || s < 0 || s >= width) continue;
+            for (int c = 0; c < channels; c++) {
+                const double pixel = p->value[0][((image * x[1] + r / times) * x[2] + s / times) * channels + c];
+                const double *weights = p->value[1] + (tap * channels + c) * outputs;
+                for (int n = 0; n < outputs; n++) y[n] += pixel * weights[n];
             }
-            y[i * outputs + n] = sum;
         }
+    }
 }
 
 static void check_times(int images, int height, int width, int channels, int outputs, int stride, int times, bool bias,
