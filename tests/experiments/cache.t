@@ -1,5 +1,6 @@
 # cache.t - samples.cache: runs of one seed draw and score the base model's samples once, and have the bits of runs without it.
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 program=$BUILD/bin/finetune
 config=$ORW_ROOT/experiments/finetune/smoke.conf
 small="--set data.size=8 --set model.attention_resolutions=4 --set quality.images=2 --set pretrain.updates=8 --set solver.steps=2

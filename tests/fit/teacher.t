@@ -1,6 +1,7 @@
 # teacher.t - pretrain.teacher: the target is the teacher's velocity at the very point, also when a batch is learnt again.
 # shellcheck disable=SC2086 # commands are words
 . "$ORW_ROOT/tests/tap.sh"
+no_mpi_daemon
 
 orw=$BUILD/bin/orw
 cat "$ORW_ROOT/tests/tiny-sprites.conf" - > small.conf <<'END'

@@ -80,6 +80,7 @@ is "$status" 0 "all is complete"
 left_out() { "$ORW_ROOT/analysis/legacy/runs.pl" "$orw" out/finetune/runs 2>&1 > listed | sed 's/.*others: //' | sort | uniq -c | tr -s ' '; }
 is "$(left_out)|$(grep -c yes listed)" "|9" "all runs, and no base model, stand in one figure"
 if command -v gnuplot > /dev/null; then
+    svg_only
     ORW=$orw "$ORW_ROOT/analysis/figures.sh" out smoke finetune/reward_vs_distance > figures.log 2>&1
     like "$(cat out/figures/finetune/reward_vs_distance.svg)" "pretrain.updates = 3" "which tells them by their keys"
 else
