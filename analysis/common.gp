@@ -32,6 +32,9 @@ if (!exists("panel")) {
         }
     }
     set key below center horizontal maxcols 3 Left reverse noenhanced samplen 3 spacing 0.9
+    if (exists("shared_key")) {
+        if (p > 1) { unset key } else { set key at screen 0.5, screen 1 - (page_high - 0.05) / page_height center bottom vertical maxcols auto maxrows rows }
+    }
 }
 set encoding utf8
 set decimalsign "."

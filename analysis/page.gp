@@ -2,12 +2,12 @@
 # scripts in the folder of the tables, the sheets PNG files. Set before: here, format (svg|pdf|png), output, columns (1: of a text in two
 # columns, 85 mm; 2: its whole width, 178 mm), panels (names of scripts), sheets (PNG files), tall (height of the lowest of them, in
 # thousandths of its width; of the others the upper part is shown), sizes (WIDTH HEIGHT of each, in pixels), rows (of the longest key), under (what stands under each sheet, quoted), lines (the caption, quoted).
-# Optional: across (the most panels in one row; 2).
+# Optional: across (the most panels in one row; 2), shared_key (the first panel's key stands below all of them).
 panel = 1
 page_wide = columns eq "2"
 page_count = words(panels)
 page_across = !page_wide ? 1 : page_count <= (exists("across") ? across : 2) ? page_count : 2  # panels in a row
-if (page_across == 3) { rows = 2 * rows }              # keys have room for one column
+if (page_across == 3 && !exists("shared_key")) { rows = 2 * rows } # keys have room for one column
 page_rows = (page_count + page_across - 1) / page_across
 page_most = page_wide ? 6 : 3                          # sheets in a row
 page_grids = words(sheets)

@@ -152,15 +152,33 @@ sub columns_told {
     return @prompts > 1 && @prompts <= 12 ? "The samples' columns: " . join('; ', @prompts) . '.' : ();
 }
 
+sub legend_of {
+    my ($panel) = @_;
+    my $set = $panel->{set};
+    return join "\n", $panel->{script}, $set->{styles} // '', @{ $set->{labels} }, map { length $set->{$_} ? $_ : () } qw(base paper);
+}
+
+# Up to three panels stand side by side, and share their legend if it is the same. This gives its number of rows, or 0 if they do not.
+sub shared_legend_rows {
+    my @panels = @_;
+    return 0 if @panels < 2 || @panels > 3 || grep({ $_->{whole} } @panels) || uniq(map { legend_of($_) } @panels) > 1;
+    my @entries = (@{ $panels[0]{set}{labels} }, 'base model', $panels[0]{set}{paper} ? 'paper (off its plots)' : ());
+    my ($page_letters, $mark_letters) = (100, 8);
+    my $columns = int($page_letters / ($mark_letters + max(map { length } @entries))) || 1;
+    return POSIX::ceil(@entries / $columns);
+}
+
 # Panels above sheets, at the width of one column of a paper or of two (page.gp).
 sub write_page {
     my ($at, $script, $columns, $panels, $sheets, $caption) = @_;
     my @files = map { "../../$at->{name}/$_->[0].png" } @$sheets;
     my @sizes = map { [ unpack 'x16 N N', content_of("$at->{data}/$_") . "\0\0\0\1" x 6 ] } @files;
-    my $rows = max(map { $_->{key_rows} } @$panels);
+    my $shared_rows = shared_legend_rows(@$panels);
+    my $rows = $shared_rows || max(map { $_->{key_rows} } @$panels);
     my $tall = min(1000, map { int(1000 * $_->[1] / ($_->[0] || 1)) } @sizes);
     my $width = $columns == 1 ? 70 : 150;
-    write_file("$at->{data}/$script", "columns='$columns'\nacross=3\ntall=$tall\nrows=$rows\n", 'panels=' . quoted(join ' ', map { $_->{name} } @$panels) . "\n",
+    write_file("$at->{data}/$script", "columns='$columns'\nacross=3\ntall=$tall\nrows=$rows\n", $shared_rows ? "shared_key=1\n" : (),
+        'panels=' . quoted(join ' ', map { $_->{name} } @$panels) . "\n",
         'sheets=' . quoted("@files") . "\nsizes=" . quoted(join ' ', map { @$_ } @sizes) . "\n", 'under=' . quoted(words(map { $_->[1] } @$sheets)) . "\n",
         'lines=' . quoted(words($caption =~ /(\S.{0,$width})(?: +|\z)/g)) . "\nload here.'/page.gp'\n");
     return @files;
