@@ -37,6 +37,19 @@ printf 'name\tkind\tquantity\nx\ttradeoff\treward_mean spread\n' > out/figures/d
 is "$(tail -n +2 out/figures/data/mine/x.1.dat | cut -f 1,2,5 | xargs)" "2 1 nan 1.9 2 2 1.8 5 0.5 1 9 0" "a figure's line goes from the base model down to α = 0"
 like "$(cat out/figures/mine/x.about)" 'through α = 2, 0.5, 0 or through 1, 0\.' "as its caption says"
 like "$(cat out/figures/mine/x.svg)" '>raft<' "and is named by its method, without a τ that it does not use"
+legends() { # legends RUNS: how often RAFT is named in a figure whose second panel shows these runs
+    printf 'name\tkind\tquantity\truns\nx\ttradeoff\treward_mean spread\t*\nx\ttradeoff\tspread reward_mean\t%s\n' "$1" > out/figures/data/mine/figures.tsv
+    "$steps" draw --out out --only mine/x > /dev/null && grep -o '>raft</t[se]' out/figures/mine/x.svg | wc -l
+}
+is "$(legends '*') $(legends 'a b')" "1 2" "panels share a legend only if they show the same runs"
+
+"$ORW_ROOT/tests/analysis/world.pl" two mine <<END
+a orw 0.3 reward_mean:1:2 pairwise_variance:1:0.9 weight.tau=2
+b orw 0.3 reward_mean:1:2 pairwise_variance:1:0.1 weight.tau=4
+END
+printf 'claim,role,quantity,value,runs,test,bound\nA,claim,reward_mean,gain,a:0.3,above,0\nA,judge,reward_mean,gain,a:0.3 b:0.3,above,0\n' > checks.csv
+"$steps" judge --out two --checks mine=checks.csv
+is "$(tail -n 1 two/verdicts.tsv | cut -f 12)" "mode collapse in 3 of 3 seeds at α = 0.3 (τ = 4)" "of two settings with one α, the one that collapses is named"
 
 sed -i '$s/\t9\t/\tnan\t/' $runs/a-alpha0-seed3/evaluation.tsv
 is "$(found reward_mean,end,a:spread=80%,)" "6 2 not tested" "a seed with a diverged run has no number"

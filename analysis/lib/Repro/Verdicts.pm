@@ -9,7 +9,7 @@ use List::Util qw(first max min uniq);
 use Repro::Controls qw(is_control);
 use Repro::Measure qw(values_of);
 use Repro::Table qw(number);
-use Repro::Words qw(alpha_words for_drawn grouped model_of percent short with_interval);
+use Repro::Words qw(alpha_words for_drawn grouped labels_of model_of percent short with_interval);
 our @EXPORT_OK = qw(verdicts changes_of);
 
 # Is the value one of those listed? A list has words, numbers, and ranges as 0..1.
@@ -66,15 +66,24 @@ sub budget {
     return join ', ', model_of($settings[0]), $updates ? (grouped($updates) . ' updates', grouped($samples) . ' samples') : (), "$seeds seed" . ($seeds == 1 ? '' : 's');
 }
 
+# A setting's α, and what tells it apart from the others that have this α.
+sub named_among {
+    my ($setting, @all) = @_;
+    my $alpha = alpha_words($setting->{first});
+    my @others = grep { $_ != $setting && alpha_words($_->{first}) eq $alpha } @all;
+    my @words = @others ? grep { $_ ne $alpha } split /, /, (labels_of($setting, @others))[0] : ();
+    return $alpha . (@words ? ' (' . join(', ', @words) . ')' : '');
+}
+
 # A judge can confirm every sample of a model that draws only one. So the seeds whose variance has halved are named, by the threshold of the
 # run's own warning. This decides nothing.
 sub collapse {
-    my @settings = @_;
+    my @settings = uniq @_;
     my @found;
-    for my $setting (uniq @settings) {
+    for my $setting (@settings) {
         my @kept = values_of('relative', 'pairwise_variance', $setting);
         my $halved = grep { defined && $_ < 0.5 } @kept;
-        push @found, "$halved of " . @kept . ' seeds at ' . alpha_words($setting->{first}) if $halved;
+        push @found, "$halved of " . @kept . ' seeds at ' . named_among($setting, @settings) if $halved;
     }
     return @found ? 'mode collapse in ' . join(' and ', @found) : '';
 }
