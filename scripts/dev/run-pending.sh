@@ -48,17 +48,20 @@ keep() { # keep FOLDER
 stop() {
     jobs -p | xargs -r kill -TERM 2> /dev/null || true
     wait
-    exit 75
+}
+
+record_time() { # record_time START OUTCOME
+    printf '%s\trun/%s\t%s\t1\t%d\t%s\n' "$(date -u +%FT%TZ)" "$experiment" "$(basename "$config" .conf)" $((SECONDS - $1)) "$2" >> "$pending/times.tsv"
 }
 
 run_and_keep() { # run_and_keep JOB FOLDER
     local start=$SECONDS
     "${run[@]}" --run "$1" --shared < /dev/null 9<&- &
-    trap stop TERM
+    trap 'stop; record_time "$start" stopped; exit 75' TERM
     wait $!
     trap '' TERM
     keep "$2"
-    printf '%s\trun/%s\t%s\t1\t%d\tdone\n' "$(date -u +%FT%TZ)" "$experiment" "$(basename "$config" .conf)" $((SECONDS - start)) >> "$pending/times.tsv"
+    record_time "$start" 'done'
 }
 
 mkdir -p "$to/runs"
@@ -73,7 +76,7 @@ find "$from" -maxdepth 1 -name 'experiment*.tsv' -exec cp -t "$to" {} +
 [ -f "$pending/times.tsv" ] || printf '# when\tstage\tprofile\tranks\tseconds\toutcome\n' > "$pending/times.tsv"
 
 # After a run fails or is stopped, no further one starts.
-trap stop TERM INT
+trap 'stop; exit 75' TERM INT
 status=0 running=0
 wait_for_one() {
     wait -n || status=$?

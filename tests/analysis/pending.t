@@ -60,4 +60,5 @@ is "$(started)" 2 "two long runs work side by side"
 kill $!
 wait $!
 is "$? $(runs_in stopped) $(pgrep -fc "$PWD/endless")" "75 base 0" "SIGTERM stops the runs too"
+is "$(cut -f 6 stopped/times.tsv | xargs)" "outcome stopped stopped" "and their time so far counts towards the experiment's"
 done_testing
