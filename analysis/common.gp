@@ -32,7 +32,7 @@ if (!exists("panel")) {
         }
     }
     set key below center horizontal maxcols 3 Left reverse noenhanced samplen 3 spacing 0.9
-    if (exists("shared_key")) {
+    if (exists("shared_key")) { # page.gp sets p, the number of this panel, and the heights
         if (p > 1) { unset key } else { set key at screen 0.5, screen 1 - (page_high - 0.05) / page_height center bottom vertical maxcols auto maxrows rows }
     }
 }
