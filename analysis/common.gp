@@ -41,11 +41,12 @@ set decimalsign "."
 set datafile missing "nan"
 
 # Okabe and Ito's palette, distinguishable with the common colour deficiencies; dashes and marks tell lines apart in grey. A setting has
-# one style, a number, in all figures of its experiment: from 1 on; 101 is offline, 102 the control without a reward.
+# one style, a number, in all figures of its experiment: from 1 on; 101 is offline, 102 to 105 the controls without a reward.
 # From 121 on the colour is the method's, and each further 6 are its next alpha: another dash, an open mark.
-colour(i) = i == 101 ? "#000000" : i == 102 ? "#888888" : word("#D55E00 #0072B2 #009E73 #CC79A7 #E69F00 #56B4E9", 1 + (i - 1) % 6)
-dash(i) = i == 101 ? 1 : i == 102 ? 3 : int(word("1 2 4 5 3", 1 + (i > 120 ? (i - 121) / 6 : i - 1) % 5))
-shape(i) = i == 101 ? 2 : i == 102 ? 1 : int(word("7 5 9 13 11 15 6 4 8 12 10 14", 1 + (i - 1) % 12)) # filled, then open
+is_control(i) = i >= 102 && i <= 105
+colour(i) = i == 101 ? "#000000" : is_control(i) ? "#888888" : word("#D55E00 #0072B2 #009E73 #CC79A7 #E69F00 #56B4E9", 1 + (i - 1) % 6)
+dash(i) = i == 101 ? 1 : is_control(i) ? int(word("3 2 4 5", i - 101)) : int(word("1 2 4 5 3", 1 + (i > 120 ? (i - 121) / 6 : i - 1) % 5))
+shape(i) = i == 101 ? 2 : is_control(i) ? int(word("1 3 6 4", i - 101)) : int(word("7 5 9 13 11 15 6 4 8 12 10 14", 1 + (i - 1) % 12)) # filled, then open
 style(i) = int(word(styles, i)) # of the i-th of a figure's settings
 # Of many methods in one figure: where hues are near, shapes are not.
 method_colour(m) = word("#D55E00 #0072B2 #888888 #CC79A7 #E69F00 #009E73 #56B4E9 #7A4B00 #000000 #E6002E #7B2FBE #7FA800 #002B7F #FF33CC #005F5F #B8A000", 1 + (m - 1) % 16)

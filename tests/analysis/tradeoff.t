@@ -51,6 +51,15 @@ printf 'claim,role,quantity,value,runs,test,bound\nA,claim,reward_mean,gain,a:0.
 "$steps" judge --out two --checks mine=checks.csv
 is "$(tail -n 1 two/verdicts.tsv | cut -f 12)" "mode collapse in 3 of 3 seeds at α = 0.3 (τ = 4)" "of two settings with one α, the one that collapses is named"
 
+"$ORW_ROOT/tests/analysis/world.pl" controls mine <<END
+a orw 0 reward_mean:1:2 weight.tau=2
+b orw 0 reward_mean:1:1 weight.tau=0
+b orw 1 reward_mean:1:1 weight.tau=0
+END
+printf 'name\tkind\tquantity\nx\tfrontier\treward_mean update\n' > controls/figures/data/mine/figures.tsv
+"$steps" draw --out controls --only mine/x > /dev/null
+is "$(grep -o "<use .*color='#888888'" controls/figures/mine/x.svg | grep -o 'gpPt[0-9]*' | sort -u | wc -l)" 2 "two controls are grey, with different marks"
+
 sed -i '$s/\t9\t/\tnan\t/' $runs/a-alpha0-seed3/evaluation.tsv
 is "$(found reward_mean,end,a:spread=80%,)" "6 2 not tested" "a seed with a diverged run has no number"
 sed -i '/^b-alpha0-seed1/d' $runs.tsv

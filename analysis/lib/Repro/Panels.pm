@@ -29,11 +29,11 @@ sub described {
     return { %$found, words => has_rows($run) ? for_rows($found->{words}) : for_drawn($found->{words}, $run) };
 }
 
-# Numbers of common.gp's styles: offline and the control have their own.
+# Numbers of common.gp's styles: offline and the controls have their own.
 sub styles_of {
     my @settings = @_;
-    my ($next, %own) = (0, offline => 101, control => 102);
-    return map { delete $own{ is_control($_->{first}) ? 'control' : $_->{first}{method} } // ++$next } @settings;
+    my ($next, %own) = (0, offline => [101], control => [ 102 .. 105 ]);
+    return map { shift(@{ $own{ is_control($_->{first}) ? 'control' : $_->{first}{method} } }) // ++$next } @settings;
 }
 
 sub over_seeds {
