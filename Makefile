@@ -20,7 +20,8 @@ OPTIMISE := -O2
 CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one. A glibc older than 2.34 has shm_open in librt.
-LDLIBS   := $(filter-out -lgslcblas,$(shell $(ASK_PKG) --libs $(MODULES) $(BLAS) 2>/dev/null)) $(HDF5_LIBS) -ldl -lrt -lpthread -lm
+# OpenBLAS leads the list, because the loader searches it in order for thousands of OpenBLAS's own symbols at every start.
+LDLIBS   := $(filter-out -lgslcblas,$(shell $(ASK_PKG) --libs $(BLAS) $(MODULES) 2>/dev/null)) $(HDF5_LIBS) -ldl -lrt -lpthread -lm
 # pkg-config prints no flags at all if one module is missing. Only targets that need the flags check, and not where LDLIBS is given.
 MISSING   = $(strip $(shell $(ASK_PKG) --exists $(MODULES) $(BLAS) 2>/dev/null || \
               for module in $(MODULES) $(BLAS); do $(ASK_PKG) --exists $$module 2>/dev/null || echo $$module; done) $(if $(HDF5_LIBS),,parallel-HDF5))

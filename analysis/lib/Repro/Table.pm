@@ -44,6 +44,7 @@ sub number {
 
 sub cells_of {
     my ($line, $separator) = @_;
+    return split /\t/, $line if $separator eq "\t" && $line !~ /[", ]/; # the fast path for exported numbers
     my @cells;
     while ($line =~ /\G(?:"((?:[^"]|"")*)"(?=$separator|\z)|([^$separator]*))($separator?)/gc) {
         my ($quoted, $plain, $more) = ($1, $2, $3);
