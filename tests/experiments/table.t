@@ -4,6 +4,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 has_python numpy h5py || skip_all "no Python with NumPy and h5py: scripts/dev/python.sh makes one"
 needs h5diff gnuplot
+svg_only
 orw=$BUILD/bin/orw
 check() { # check NAME LINES: of Python
     python3 -c "import h5py, numpy as np

@@ -17,6 +17,8 @@ config=$ORW_ROOT/experiments/target_image/smoke.conf
 settings='--set pretrain.updates=4 --set pretrain.warmup=0 --set classifier_a.updates=4 --set classifier_b.updates=4
     --set pretrain.batch=8 --set finetune.batch=8 --set evaluate.count=8 --set finetune.rounds=24 --set checkpoint.rounds=1 --set evaluate.every=100 --set samples.every=0
     --set sweep.orw=0,0.3 --set sweep.offline='
+"$ORW_ROOT/tests/smoke" few > /dev/null # every job would read all of MNIST
+settings="$settings --set data.set=idx:$PWD/few/digits,$PWD/few/labels"
 runs=out/target_image/runs
 
 # submit WORD...

@@ -175,6 +175,7 @@ is "$(report_of prompt)" "" "a number of prompts that nobody has ends"
 
 # Folders, as a user meets them: a name that gnuplot would run.
 command -v gnuplot > /dev/null || { skip "gnuplot is not installed"; done_testing; }
+svg_only
 stub_tool 'data.train\tmnist-train sha256 00\n' '# round\tupdate of all\treward_mean\tdistance\n0\t0\t0.5\t0\n1\t10\t0.9\t0.1\n' 'exit 2'
 page=$(printf '\f')
 for name in orw-alpha0-seed1 "orw-alpha0$page<touch\${IFS}executed;x-seed1" "orw-alpha0 <touch\${IFS}executed;x-seed1" "orw-alpha0\"|touch executed-seed1" \
