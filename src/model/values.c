@@ -4,12 +4,16 @@
 #include <math.h>
 #include <string.h>
 
+static size_t taps_of(const orw_parameter *parameter) {
+    return (size_t)parameter->shape[2] * (size_t)parameter->shape[3];
+}
+
 /* Where number `j` of PyTorch's array stands in the parameter's stored array. */
 static size_t place(const orw_parameter *parameter, size_t j) {
     if (parameter->layout == ORW_LAYOUT_PLAIN) return j;
     size_t out = (size_t)parameter->shape[0], in = (size_t)parameter->shape[1];
     if (parameter->layout == ORW_LAYOUT_DENSE) return j % in * out + j / in;
-    size_t taps = (size_t)parameter->shape[2] * (size_t)parameter->shape[3];
+    size_t taps = taps_of(parameter);
     size_t tap = j % taps, c = j / taps % in, n = j / taps / in;
     return parameter->layout == ORW_LAYOUT_PATCH ? (n * taps + tap) * in + c : (tap * in + c) * out + n;
 }
@@ -30,33 +34,48 @@ void orw_parameter_read(const orw_parameter *parameter, const float *values, siz
     orw_type_of(parameter->type)->widen(stored_at(parameter, values, first), numbers, count);
 }
 
-/* to[columns, rows] from from[rows, columns], in bands of rows whose cache lines are read to their ends. */
-static void transpose(const float *from, size_t rows, size_t columns, float *to) {
-    enum { BAND = 8 };
-    for (size_t first = 0; first < rows; first += BAND)
-        for (size_t j = 0; j < columns; j++)
-            for (size_t i = first; i < rows && i < first + BAND; i++) to[j * rows + i] = from[i * columns + j];
+/* to[columns, middle, rows] from from[rows, middle, columns], in tiles that use whole cache lines of both. */
+static void swap_outer_axes(const float *from, size_t rows, size_t middle, size_t columns, float *to) {
+    enum { SIDE = 16 };
+    float tile[SIDE][SIDE];
+    for (size_t top = 0; top < rows; top += SIDE)
+        for (size_t left = 0; left < columns; left += SIDE) {
+            const size_t height = rows - top < SIDE ? rows - top : SIDE,
+                         width = columns - left < SIDE ? columns - left : SIDE;
+            for (size_t m = 0; m < middle; m++) {
+                for (size_t i = 0; i < height; i++)
+                    for (size_t j = 0; j < width; j++) tile[j][i] = from[((top + i) * middle + m) * columns + left + j];
+                for (size_t j = 0; j < width; j++)
+                    for (size_t i = 0; i < height; i++) to[((left + j) * middle + m) * rows + top + i] = tile[j][i];
+            }
+        }
 }
 
 /* Matrices are stored as PyTorch has them, and nothing else is stored as anything but float32. */
 void orw_parameter_export(const orw_parameter *parameter, const float *values, float *torch) {
     const float *stored = orw_parameter_data(parameter, values);
+    const size_t out = (size_t)parameter->shape[0], in = (size_t)parameter->shape[1];
     if (parameter->layout == ORW_LAYOUT_PLAIN)
         orw_parameter_read(parameter, values, 0, parameter->count, torch);
     else if (parameter->layout == ORW_LAYOUT_DENSE)
-        transpose(stored, (size_t)parameter->shape[1], (size_t)parameter->shape[0], torch);
-    else
+        swap_outer_axes(stored, in, 1, out, torch);
+    else if (parameter->layout == ORW_LAYOUT_PATCH)
         for (size_t j = 0; j < parameter->count; j++) torch[j] = stored[place(parameter, j)];
+    else
+        swap_outer_axes(stored, taps_of(parameter), in, out, torch);
 }
 
 void orw_parameter_import(const orw_parameter *parameter, const float *torch, float *values) {
     float *stored = orw_parameter_data(parameter, values);
+    const size_t out = (size_t)parameter->shape[0], in = (size_t)parameter->shape[1];
     if (parameter->layout == ORW_LAYOUT_PLAIN)
         orw_type_of(parameter->type)->narrow(torch, stored_at(parameter, values, 0), parameter->count);
     else if (parameter->layout == ORW_LAYOUT_DENSE)
-        transpose(torch, (size_t)parameter->shape[0], (size_t)parameter->shape[1], stored);
-    else
+        swap_outer_axes(torch, out, 1, in, stored);
+    else if (parameter->layout == ORW_LAYOUT_PATCH)
         for (size_t j = 0; j < parameter->count; j++) stored[place(parameter, j)] = torch[j];
+    else
+        swap_outer_axes(torch, out, in, taps_of(parameter), stored);
 }
 
 /* Number `i` of what is stored becomes x. */

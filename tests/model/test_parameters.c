@@ -53,6 +53,22 @@ static void check_round_trip(const orw_network *network) {
     free(back);
 }
 
+/* Sizes that span several tiles of the conversion and fill none of the last ones. */
+static void check_large_layer(orw_layout layout, int side) {
+    enum { OUT = 37, IN = 19, MOST = OUT * IN * 25 };
+    static float torch[MOST], stored[MOST], back[MOST];
+    const int taps = side * side, count = OUT * IN * taps;
+    const orw_parameter p = {.layout = layout, .shape = {OUT, IN, side, side}, .count = (size_t)count};
+    for (int j = 0; j < count; j++) torch[j] = (float)(j + side);
+    orw_parameter_import(&p, torch, stored);
+    orw_parameter_export(&p, stored, back);
+    bool right = true;
+    for (int j = 0; j < count; j++)
+        right =
+            right && back[j] == torch[j] && stored[(j % taps * IN + j / taps % IN) * OUT + j / taps / IN] == torch[j];
+    ok(right, "a layer of %d x %d x %d weights is imported and exported in order", OUT, IN, taps);
+}
+
 static void check_initialisation(const orw_network *network) {
     float *a = orw_network_values(network), *b = orw_network_values(network);
     memset(a, 0xff, orw_network_size(network) * sizeof *a); /* what was there before must not matter */
@@ -139,6 +155,8 @@ int main(void) {
     if (!ok(network != NULL, "network: %s", orw_error_text())) return done_testing();
     check_places(network);
     check_round_trip(network);
+    check_large_layer(ORW_LAYOUT_DENSE, 1);
+    check_large_layer(ORW_LAYOUT_CONV, 5);
     check_initialisation(network);
     check_draws(network);
     check_independence();
