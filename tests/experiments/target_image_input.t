@@ -60,11 +60,14 @@ fails "train-" "another data set's file" "$program" "$config" --set data.directo
 report $? "nothing was begun with bad data"
 
 # A second program in the same directory is refused while the first works.
+config=$("$ORW_ROOT/tests/smoke" smoke fast)
 "$program" "$config" --out shared --set sweep.orw=0 --set sweep.offline= > first.log 2>&1 &
 first=$!
 tries=0
-while [ ! -e shared/target_image/base/run.h5 ] && [ $tries -lt 100 ]; do sleep 0.1; tries=$((tries + 1)); done
+while [ ! -e shared/target_image/base/run.h5 ] && [ $tries -lt 1000 ]; do sleep 0.02; tries=$((tries + 1)); done
+kill -STOP $first # it must not finish while the second starts
 fails "another program" "two programs in one directory" "$program" "$config" --out shared
+kill -CONT $first
 wait $first
 is $? 0 "the first is not disturbed"
 

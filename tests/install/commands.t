@@ -89,6 +89,7 @@ run "$ORW_ROOT/reproduce.sh" run --conf mine/try-1.conf --run orw-alpha0-seed1 -
 is "$status $(cd results/try_1/bright/runs && echo orw-*)" "0 orw-alpha0-seed1" "--conf and --run: $err"
 fails "no.key" "its faults are named before any work" "$orw" reproduce run --conf mine/try-1.conf --set no.key=1
 
+svg_only
 mkdir alone
 cp -R results/try_1/bright alone
 # shellcheck disable=SC2016 # a line of a script
