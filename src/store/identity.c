@@ -1,6 +1,7 @@
-/* identity.c - the identity of a checkpoint, and what differs between the identities of two experiments. */
+/* identity.c - the identity of a result or a checkpoint, and what differs between two identities. */
 #include "h5.h"
-#include "orw/store.h"
+#include "orw/local.h"
+#include "orw/place.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -103,6 +104,12 @@ static void first_difference(const char *old, const char *now, FILE *out) {
     while (old[at] && old[at] == now[at]) at++;
     while (at > 0 && old[at - 1] != '\n') at--;
     fprintf(out, "'%.*s', now '%.*s'", (int)strcspn(old + at, "\n"), old + at, (int)strcspn(now + at, "\n"), now + at);
+}
+
+char *orw_place_identity(const orw_config *config, const char *stages, const char *parents) {
+    ORW_LOCAL(orw_free) char *settings = orw_config_identity(config, stages);
+    char *both;
+    return settings && asprintf(&both, "%s%s", settings, parents) >= 0 ? both : NULL;
 }
 
 orw_status orw_checkpoint_identity(const char *path, char **text) {

@@ -13,12 +13,6 @@
 static const char *const generations[] = {ORW_CHECKPOINT, ORW_CHECKPOINT_PREVIOUS};
 enum { GENERATIONS = sizeof generations / sizeof *generations };
 
-char *orw_place_identity(const orw_config *config, const char *stages, const char *parents) {
-    ORW_LOCAL(orw_free) char *settings = orw_config_identity(config, stages);
-    char *both;
-    return settings && asprintf(&both, "%s%s", settings, parents) >= 0 ? both : NULL;
-}
-
 orw_status orw_place_path(const orw_place *place, const char *name, char *path, size_t capacity) {
     if ((size_t)snprintf(path, capacity, "%s/%s", place->directory, name) < capacity) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "%s: the path is too long; expected fewer than %zu characters", place->directory,
