@@ -81,6 +81,14 @@ static bool is_limit_raised(const orw_place *place, const char *needed) {
     return limit == 0 || limit >= least;
 }
 
+/* Without data, only the base model's file names the classes, and its digest does not cover the names. Adding them to
+ * the identity would make the results of released versions stale. */
+static bool has_other_class_names(const orw_place *place, const orw_dictionary *found) {
+    const char *ours = orw_dictionary_get(place->about, "data.classes");
+    const char *theirs = orw_dictionary_get(found, "data.classes");
+    return ours && theirs && !orw_classes_same(ours, theirs) && strstr(place->identity, "\ndata = none\n");
+}
+
 /* Is it what the place asks for, and by whose code? One that does not say is older than the digest, so by other code,
  * too. One that cannot be read is refused: it may have cost days. */
 static orw_status look_at_result(const orw_place *place, const char *path, finding *what) {
@@ -89,7 +97,7 @@ static orw_status look_at_result(const orw_place *place, const char *path, findi
     ORW_CALL(orw_place_damaged(place, orw_run_file_provenance(path, found)));
     const char *identity = orw_dictionary_get(found, "identity");
     const char *ours = orw_dictionary_get(place->about, "sources"), *theirs = orw_dictionary_get(found, "sources");
-    what->foreign = !identity || !is_same(place, identity);
+    what->foreign = !identity || !is_same(place, identity) || has_other_class_names(place, found);
     if (what->foreign) return ORW_OK;
     what->state = ORW_PLACE_COMPLETE;
     what->continues = place->extend && is_limit_raised(place, orw_dictionary_get(found, "continues_with"));
@@ -299,7 +307,8 @@ static char *stored_differences(const orw_place *place, const char *final) {
     if (!orw_file_exists(path) || orw_dictionary_create(&found) != ORW_OK) return NULL;
     const char *identity =
         orw_run_file_provenance(path, found) == ORW_OK ? orw_dictionary_get(found, "identity") : NULL;
-    return identity ? differences_of(place, identity) : NULL;
+    if (!identity) return NULL;
+    return is_same(place, identity) ? strdup("other class names") : differences_of(place, identity);
 }
 
 static orw_status move_aside(const orw_place *place, const char *final, int number) {

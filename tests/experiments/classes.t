@@ -94,17 +94,26 @@ LC_ALL=C sed 's/c0|c1/c||c1/' named.safetensors > misnamed.safetensors
 fails "^orw: error: misnamed.safetensors: about.data.classes: 11 names ('|' between them), expected 10, one for each class" "more names than classes are refused" \
     "$orw" import misnamed.safetensors misnamed.h5
 
-hits=
-for name in c0 d0 c0; do
-    LC_ALL=C sed "s/c0|c1/$name|c1/" named.safetensors > renamed.safetensors
-    rm -rf renamed.h5 renamed
+renamed() { # renamed NAME: a run on the same weights, with this name for their first class
+    LC_ALL=C sed "s/c0|c1/$1|c1/" named.safetensors > renamed.safetensors
+    rm -f renamed.h5
     "$orw" import renamed.safetensors renamed.h5 > /dev/null 2>&1
     "$program" "$config" --set data.set=none --set base.init=./renamed.h5 --set finetune.rounds=1 --set finetune.batch=8 --set evaluate.count=16 \
         --set solver.steps=2 --set sweep.orw=0 --set reward=clip --set "clip.model=$ORW_ROOT/tests/texts/fixtures/clip" \
         --set "samples.cache=$PWD/cache" --out renamed > one.log 2>&1
+}
+hits=
+for name in c0 d0 c0; do
+    rm -rf renamed
+    renamed $name
     hits="$hits $(grep -c 'from samples.cache' one.log)"
 done
 is "$hits" " 0 1 2" "the same weights with a renamed class find their cached samples, but not their scores"
+renamed d0
+like "$? $(grep seed1.replaced one.log)" "^0 warning: .*it had other class names" "and a finished run under the other name is moved aside"
+like "$("$orw" export --provenance renamed/finetune/runs/orw-alpha0-seed1/run.h5)" "^data.classes.d0|c1" "and made again"
+renamed c0
+like "$(cat one.log)" "seed1: made before with these settings, back from" "it comes back with its name"
 
 # ---- two classes, called 1 and 2, and a model with room for four
 cp -r some numbers
