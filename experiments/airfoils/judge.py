@@ -1,11 +1,13 @@
 """judge.py ORW CONF - in the results' folder: draws from the base model and from every run of CONF, and judges the shapes.
 
-Writes into the experiment's folder: seeds.tsv, results.tsv (means over seeds and their 95 % t intervals), and shapes.gp for airfoils.gp.
+Writes into the experiment's folder: seeds.tsv, results.tsv (means over seeds and their 95 % t intervals), rewards.tsv (of every run by round),
+and shapes.gp for airfoils.gp.
 """
 from __future__ import annotations
 
 import configparser
 import hashlib
+import io
 import subprocess
 import sys
 from concurrent.futures import ThreadPoolExecutor
@@ -69,6 +71,20 @@ def measure(rows: NDArray) -> dict[str, float]:
             "best": pd.Series(judge(shortlist), dtype=float).max()}
 
 
+def runs_of(orw: str, conf: str) -> list[list[str]]:
+    """The setting and the seed of each run."""
+    return [line.split()[3].split("-seed") for line in output_of(orw, "run", conf, "--out", ".", "--list").splitlines()[1:]]
+
+
+def rewards_by_round(orw: str, conf: str, folder: Path) -> pd.DataFrame:
+    """The mean reward of the samples that were scored for training: a row per run, and a column per round."""
+    def rewards(run: str) -> pd.Series:
+        table = output_of(orw, "export", folder / "runs" / run / "run.h5", "metrics")
+        return pd.read_csv(io.StringIO(table), sep="\t", index_col="# round")["reward_mean"]
+
+    return pd.DataFrame({run: rewards(run) for run in map("-seed".join, runs_of(orw, conf))}).T.add_prefix("round_")
+
+
 def samples(orw: str, conf: str, keys: configparser.ConfigParser) -> Iterator[tuple[str, int, NDArray]]:
     """Source, seed and rows. The noise follows the run's seed, so that the intervals include the error of sampling."""
     folder = Path(keys["experiment"]["name"])
@@ -87,7 +103,7 @@ def samples(orw: str, conf: str, keys: configparser.ConfigParser) -> Iterator[tu
         columns = Path("airfoils.csv").read_text().partition("\n")[0].count(",") + 1
         return np.random.default_rng(seed).permutation(np.loadtxt(lines[1:], usecols=range(columns), dtype=np.float32))
 
-    runs = [line.split()[3].split("-seed") for line in output_of(orw, "run", conf, "--out", ".", "--list").splitlines()[1:]]
+    runs = runs_of(orw, conf)
     yield "data", 0, np.random.default_rng(0).permutation(np.loadtxt("airfoils.csv", delimiter=",", skiprows=1))
     for seed in sorted({int(seed) for _, seed in runs}):
         yield "base", seed, draw("base", seed, DRAWN)
@@ -139,6 +155,7 @@ def main(orw: str, conf: str) -> None:
     table = summarise(seeds)
     seeds.to_csv(folder / "seeds.tsv", sep="\t", float_format="%.1f", na_rep="nan", index=False)
     table.to_csv(folder / "results.tsv", sep="\t", float_format="%.1f", na_rep="nan")
+    rewards_by_round(orw, conf, folder).to_csv(folder / "rewards.tsv", sep="\t", float_format="%.1f", na_rep="nan", index_label="run")
     (folder / "shapes.gp").write_text("\n".join(for_gnuplot(table, first)) + "\n", encoding="utf-8")
     said = {name: table[name].map("{:.1f}".format) + table[name + "_ci95"].map(" ± {:.1f}".format).replace(" ± nan", "") for name in MEASURES}
     print("", pd.DataFrame(said).rename_axis(None).to_string(), "", *(f"{name:10} {meaning}" for name, meaning in MEASURES.items()), sep="\n")

@@ -64,4 +64,4 @@ fi
 venv/bin/python code/judge.py "$orw" "$here/$conf.conf"
 (cd $name && gnuplot "$here/airfoils.gp")
 "$orw" report . --quiet
-printf '\n%s: results.tsv, seeds.tsv, airfoils.png\n%s/report.html: checks and curves\n' "$out/$name" "$out"
+printf '\n%s: results.tsv, seeds.tsv, rewards.tsv, airfoils.png\n%s/report.html: checks and curves\n' "$out/$name" "$out"
