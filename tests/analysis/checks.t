@@ -41,6 +41,12 @@ digits open watched_p_even:0.5:0.98
 like "$("$steps" summary --out open | sed -n 3p)" 'threshold: p(even), .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
 digits open judge_confidence:0.9:0.81
 like "$("$steps" summary --out open)" "threshold: ratio to the base model in the judge's confidence" "and names a relative value in words"
+world rows mine <<END
+orw orw 0 variety:1:0.5
+END
+printf 'claim\tquantity\tvalue\truns\ttest\tbound\nVaried\tvariety\tend\torw:0\tabove\t0.5\n' > rows/figures/data/mine/checks.tsv
+for run in rows/figures/data/mine/runs/*; do printf 'data.table\tbeams.csv\n' >> "$run/provenance.tsv"; done
+like "$("$steps" summary --out rows)" "threshold: diversity in the standardised columns" "on a table, it names no judge of images"
 
 # summary CONTROL [SEEDS]: of runs whose files shrink from 800 to 600 bytes, and without a reward to CONTROL.
 summary() {

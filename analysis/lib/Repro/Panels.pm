@@ -9,12 +9,12 @@ use Exporter 'import';
 use List::Util qw(min uniq);
 use Repro::Controls qw(is_control with_controls);
 use Repro::Measure qw(series values_of);
-use Repro::Rows qw(has_rows histograms text_columns most_moved rows_of);
+use Repro::Rows qw(histograms text_columns most_moved rows_of);
 use Repro::Runs qw(select_settings);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(number read_table write_file write_table);
 use Repro::Tradeoff qw(sweeps_of);
-use Repro::Words qw(for_drawn for_rows labels_of with_interval);
+use Repro::Words qw(for_data labels_of with_interval);
 our @EXPORT_OK = qw(panel_of is_kind);
 
 sub write_numbers {
@@ -25,8 +25,7 @@ sub write_numbers {
 sub described {
     my ($results, $quantity, $setting) = @_;
     my $found = $results->{quantities}{$quantity} // { words => $quantity, least => '', most => '' };
-    my $run = $setting->{first};
-    return { %$found, words => has_rows($run) ? for_rows($found->{words}) : for_drawn($found->{words}, $run) };
+    return { %$found, words => for_data($found->{words}, $setting->{first}) };
 }
 
 # Numbers of common.gp's styles: offline and the controls have their own.

@@ -12,7 +12,7 @@ use Repro::Controls qw(control_of is_control);
 use Repro::Measure qw(values_of);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(read_table);
-use Repro::Words qw(for_drawn labels_of percent short with_interval);
+use Repro::Words qw(for_data labels_of percent short with_interval);
 our @EXPORT_OK = qw(has_enough_seeds control_sentence short_look summary_lines);
 
 sub seeds_of { my ($setting) = @_; return scalar keys %{ $setting->{by_seed} } }
@@ -22,7 +22,7 @@ sub measured { my @arguments = @_; return interval(values_of(@arguments)) }
 sub change_of {
     my ($results, $quantity, $setting) = @_;
     my $known = $results->{quantities}{$quantity};
-    return sprintf '%s goes from %s to %s', for_drawn($known ? $known->{words} =~ s/, (kB)\z/ in $1/r : $quantity, $setting->{first}),
+    return sprintf '%s goes from %s to %s', for_data($known ? $known->{words} =~ s/, (kB)\z/ in $1/r : $quantity, $setting->{first}),
         short(measured('base', $quantity, $setting)->{mean}), with_interval(measured('end', $quantity, $setting));
 }
 
@@ -61,7 +61,7 @@ sub short_look {
 sub open_sentence {
     my ($results, $verdict) = @_;
     my $check = first { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $verdict->{verdict} eq 'inconclusive' ? @{ $verdict->{checks} } : () or return;
-    my $words = ($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity};
+    my $words = for_data(($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity}, $check->{settings}[0]{first});
     my %value = (end => '', base => "the base model's ", relative => 'ratio to the base model in ', kept => 'share of the gain kept in ',
         at_equal_reward => 'difference at equal reward in ');
     return sprintf 'One interval contains its threshold: %s%s, %s, is %s, and should be %s %s.', $value{ $check->{value} } // "$check->{value} in ", $words,

@@ -8,8 +8,9 @@ use Exporter 'import';
 use List::Util qw(max min uniq);
 use POSIX qw(floor);
 use Repro::Controls qw(is_control);
+use Repro::Rows qw(has_rows);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(alpha_words short with_interval grouped labels_of model_of data_set_of for_rows for_drawn has_drawn_data percent runs_of verdict_words hacking_words);
+our @EXPORT_OK = qw(alpha_words short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words);
 
 sub decimals { my ($x, $digits) = @_; return $x ? max(0, $digits - 1 - floor(log(abs $x) / log 10 + 1e-9)) : 0 }
 sub fixed { my ($x, $places) = @_; return sprintf('%.*f', $places, $x) =~ s/\A-(?=[0.]*\z)//r =~ s/\A-/−/r }
@@ -44,6 +45,8 @@ sub for_rows {
 # The data set `drawn` has no real images: words about them, for these runs.
 sub has_drawn_data { return scalar grep { ($_->{about}{'data.train'} // '') =~ /\Acifar10-drawn/ } @_ }
 sub for_drawn { my ($words, @runs) = @_; return has_drawn_data(@runs) ? $words =~ s/\breal images\b/samples of ddpm-cifar10/gr : $words }
+
+sub for_data { my ($words, $run) = @_; return has_rows($run) ? for_rows($words) : for_drawn($words, $run) }
 
 # Of a row of verdicts.tsv. Measurements can agree with a theorem, but do not reproduce its proof.
 sub verdict_words { my ($row) = @_; return $row->{experiment} eq 'theory' && $row->{verdict} eq 'reproduced' ? 'consistent with closed forms' : $row->{verdict} }
