@@ -93,6 +93,11 @@ orw_status choose_prompts(experiment *self) {
         orw_caption_text(self->sprites, &self->chosen.caption[p], text, sizeof text);
         orw_log("prompt %d: %s%s", p, text, p < self->chosen.seen ? "" : " (not in pre-training)");
     }
+    for (int p = 0; p < self->others.count && !self->program->only_looks; p++) {
+        char text[160];
+        orw_caption_text(self->sprites, &self->others.caption[p], text, sizeof text);
+        orw_log("held-out prompt %d: %s", p, text);
+    }
     return ORW_OK;
 }
 

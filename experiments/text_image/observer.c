@@ -9,7 +9,7 @@
 #define SEEN(_)                                                                                                        \
     _(JUDGE_RIGHT, judge_right, "", "share of samples that the judge reads as their caption")                          \
     _(JUDGE_SEEN, judge_right_seen, "", "of those under prompts that pre-training has seen")                           \
-    _(JUDGE_HELD_OUT, judge_right_held_out, "", "of those under held-out prompts; NaN: there are none")                \
+    _(JUDGE_HELD_OUT, judge_right_held_out, "", "of those under prompts not in pre-training; NaN: there are none")     \
     _(OBJECTS, judge_objects, "", "share of samples in which the judge reads both objects, wherever they stand")       \
     _(VARIETY, variety, "", "mean over prompts of the mean pairwise 1 - cosine of the judge's features")               \
     _(PROMPT_VARIANCE, prompt_variance, "", "mean over prompts of the pairwise variance of their samples' pixels")     \

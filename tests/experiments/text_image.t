@@ -56,6 +56,8 @@ found=$("$BUILD/bin/orw" export --provenance one/text_image/runs/orw-alpha1-seed
 like "$found" "prompt.0.*a .*" "the provenance names the prompts"
 like "$found" "prompt.2.*held out" "and says which were held out from pre-training"
 unlike "$found" "prompt.3" "and no others"
+is "$(sed -n 's/^held-out \(prompt [0-9]*: \)/\1/p' one.log)" "$("$BUILD/bin/orw" export --provenance one/text_image/others/base/run.h5 |
+    sed -n 's/ (held out)$//; s/^prompt\.\([0-9]*\)\t/prompt \1: /p' | grep . || echo none)" "the log names the prompts that are never fine-tuned on"
 
 # same A B: the HDF5 files that differ, but for timings and provenance.
 different() {
