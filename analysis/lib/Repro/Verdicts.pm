@@ -76,13 +76,14 @@ sub named_among {
 }
 
 # A judge can confirm every sample of a model that draws only one. So the seeds whose variance has halved are named, by the threshold of the
-# run's own warning. This decides nothing.
+# run's own warning. The variance within a prompt counts too. This decides nothing.
 sub collapse {
     my @settings = uniq @_;
     my @found;
     for my $setting (@settings) {
         my @kept = values_of('relative', 'pairwise_variance', $setting);
-        my $halved = grep { defined && $_ < 0.5 } @kept;
+        my @within = values_of('relative', 'prompt_variance', $setting);
+        my $halved = grep { grep { defined && $_ < 0.5 } $kept[$_], $within[$_] } 0 .. $#kept;
         push @found, "$halved of " . @kept . ' seeds at ' . named_among($setting, @settings) if $halved;
     }
     return @found ? 'mode collapse in ' . join(' and ', @found) : '';
