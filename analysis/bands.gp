@@ -1,7 +1,7 @@
 # bands.gp - a mean with its band (95 % t interval over seeds) against updates or samples, one line per setting.
 # Set besides common.gp's: xlabel, ylabel, files (one per setting), labels and styles (one per setting), base (level or ""),
 # low and high (what the quantity can be at least and at most, or ""), rests (where each setting is expected to come to rest, nan where
-# that is not known, or ""), paper (file "x<TAB>y<TAB>label" or "").
+# that is not known, or ""), finals (likewise, the paper's final values), paper (file "x<TAB>y<TAB>label" or "").
 load here."/common.gp"
 set xlabel xlabel noenhanced
 set ylabel ylabel noenhanced
@@ -20,13 +20,15 @@ if (least > 0 && low ne "" && level - least <= real(low)) { set yrange [real(low
 if (least > 0 && high ne "" && level + least >= real(high)) { set yrange [* < level - least : real(high)] }
 
 if (!exists("rests")) { rests = "" }
+if (!exists("finals")) { finals = "" }
 # (gnuplot evaluates a loop's first turn even where there are none.)
-rest(i) = words(rests) < i || word(rests, i) eq "nan" ? NaN : real(word(rests, i))
+entry(list, i) = words(list) < i || word(list, i) eq "nan" ? NaN : real(word(list, i))
+final_marks = finals eq "" ? "" : ', for [i = 1:words(finals)] "+" using (STATS_max):(entry(finals, i)) with points pointtype 4 linecolor rgb colour(style(i)) notitle'
 paper_labels = paper eq "" ? "" : ', paper using 1:2:3 with labels offset 0,-1 font ",8" textcolor rgb "#666666" noenhanced notitle'
 
 plot for [i = 1:words(files)] word(files, i) using 1:(inside($2 - $6)):(inside($2 + $6)) with filledcurves \
          linecolor rgb colour(style(i)) notitle, \
      for [i = 1:words(files)] word(files, i) using 1:2 with lines linewidth 2 dashtype dash(style(i)) linecolor rgb colour(style(i)) \
          title word(labels, i), \
-     for [i = 1:words(rests)] rest(i) with lines dashtype 3 linewidth 1.5 linecolor rgb colour(style(i)) notitle, \
-     level with lines dashtype 2 linewidth 1.5 linecolor rgb base_colour title (base eq "" ? "" : "base model") @paper_points @paper_labels
+     for [i = 1:words(rests)] entry(rests, i) with lines dashtype 3 linewidth 1.5 linecolor rgb colour(style(i)) notitle, \
+     level with lines dashtype 2 linewidth 1.5 linecolor rgb base_colour title (base eq "" ? "" : "base model") @final_marks @paper_points @paper_labels

@@ -9,13 +9,19 @@ if (!exists("panel")) {
     set output output
     set label 2 title at screen 0.015, screen 0.965 left font ",14" noenhanced
     set tmargin 3.5
-    # A caption longer than the figure is wide stands in two lines.
-    caption_at = 0.025
-    if (strlen(caption) > 128) {
-        do for [cut = 128:80:-1] { if (caption[cut:cut] eq " ") { caption = caption[1:cut - 1]."\n".caption[cut + 1:*]; caption_at = 0.025 + 16.0 / figure_high; break } }
+    # A caption longer than the figure is wide is wrapped, in up to five lines.
+    caption_from = 0
+    caption_breaks = 0
+    while (strlen(caption) > caption_from + 120 && caption_breaks < 4) {
+        cut = caption_from + 120
+        while (cut > caption_from && caption[cut:cut] ne " ") { cut = cut - 1 }
+        if (cut == caption_from) { break }
+        caption = caption[1:cut - 1]."\n".caption[cut + 1:*]
+        caption_from = cut
+        caption_breaks = caption_breaks + 1
     }
-    set label 1 caption at screen 0.015, screen caption_at left font ",9" textcolor rgb "#444444" noenhanced
-    set bmargin 6
+    set label 1 caption at screen 0.015, screen 0.025 + caption_breaks * 16.0 / figure_high left font ",9" textcolor rgb "#444444" noenhanced
+    set bmargin 6 + (caption_breaks > 1 ? 0.85 * (caption_breaks - 1) : 0)
     set key outside right top Left reverse noenhanced samplen 3 font ",10"
 } else {
     set lmargin 11

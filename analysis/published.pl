@@ -56,7 +56,7 @@ sub profile {
         cell(hacking_words($_)), cell($_->{drift}), "`$_->{experiment}`: " . cell($_->{budget})) for @rows;
     my @missing = map { $_->{id} } not_run(@rows);
     print "\n", @missing ? 'Not run: ' . join(', ', @missing) . '. ' : '', "[claims.tsv]($profile/claims.tsv) has every check. ",
-        "`$profile/EXPERIMENT.tar.gz` holds the evaluations, configuration and commit of every run, and `$profile/samples` one seed per setting. ",
+        "`$profile/EXPERIMENT.tar.gz` holds the evaluations, configuration and commit of every run, and `$profile/samples` one seed of most settings. ",
         "[times.tsv]($profile/times.tsv) has the wall-clock times.\n";
     return;
 }

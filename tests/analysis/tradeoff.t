@@ -37,6 +37,12 @@ printf 'name\tkind\tquantity\nx\ttradeoff\treward_mean spread\n' > out/figures/d
 is "$(tail -n +2 out/figures/data/mine/x.1.dat | cut -f 1,2,5 | xargs)" "2 1 nan 1.9 2 2 1.8 5 0.5 1 9 0" "a figure's line goes from the base model down to α = 0"
 like "$(cat out/figures/mine/x.about)" 'through α = 2, 0.5, 0 or through 1, 0\.' "as its caption says"
 like "$(cat out/figures/mine/x.svg)" '>raft<' "and is named by its method, without a τ that it does not use"
+printf 'name\tkind\tquantity\tcaption\nx\ttradeoff\treward_mean spread\t%s\n' "$(seq -s ' ' 1001 1060)" > out/figures/data/mine/figures.tsv
+"$steps" draw --out out --only mine/x > /dev/null
+is "$(grep -o '>10[0-9][0-9] ' out/figures/mine/x.svg | xargs)" ">1001 >1025 >1049" "a figure of one panel has its caption, wrapped"
+printf 'name\tkind\tquantity\truns\tpaper\nx\tcurves\treward_mean\ta:0 a:2\t7 -\n' > out/figures/data/mine/figures.tsv
+"$steps" draw --out out --only mine/x > /dev/null
+is "$(grep "#gpPt3' transform='translate" out/figures/mine/x.svg | sort -u | wc -l)" 1 "a final value of the paper is a square, which no curve can be taken for"
 legends() { # legends RUNS: how often RAFT is named in a figure whose second panel shows these runs
     printf 'name\tkind\tquantity\truns\nx\ttradeoff\treward_mean spread\t*\nx\ttradeoff\tspread reward_mean\t%s\n' "$1" > out/figures/data/mine/figures.tsv
     "$steps" draw --out out --only mine/x > /dev/null && grep -o '>raft</t[se]' out/figures/mine/x.svg | wc -l
@@ -50,6 +56,12 @@ END
 printf 'claim,role,quantity,value,runs,test,bound\nA,claim,reward_mean,gain,a:0.3,above,0\nA,judge,reward_mean,gain,a:0.3 b:0.3,above,0\n' > checks.csv
 "$steps" judge --out two --checks mine=checks.csv
 is "$(tail -n 1 two/verdicts.tsv | cut -f 12)" "mode collapse in 3 of 3 seeds at α = 0.3 (τ = 4)" "of two settings with one α, the one that collapses is named"
+"$ORW_ROOT/tests/analysis/world.pl" prompts mine <<END
+a orw 0.3 reward_mean:1:2 pairwise_variance:1:0.9 prompt_variance:1:0.1 weight.tau=2
+b orw 0.3 reward_mean:1:2 pairwise_variance:1:0.9 prompt_variance:1:0.9 weight.tau=4
+END
+"$steps" judge --out prompts --checks mine=checks.csv
+is "$(tail -n 1 prompts/verdicts.tsv | cut -f 12)" "mode collapse in 3 of 3 seeds at α = 0.3 (τ = 2)" "one picture per prompt is mode collapse, however much the prompts differ"
 
 "$ORW_ROOT/tests/analysis/world.pl" controls mine <<END
 a orw 0 reward_mean:1:2 weight.tau=2

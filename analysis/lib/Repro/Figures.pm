@@ -247,8 +247,9 @@ sub draw_figure {
     my $method = join ' ', uniq map { $_->{method} =~ /(\S.*?\.)(?= |\z)/g } @panels;
     my @plots = grep { $_->{script} } @panels;
     my @headings = headings_of(@plots);
-    write_script("$at->{data}/$_->{name}.gp", $_->{script}, title => $title, heading => shift @headings, caption => $method, %{ $_->{set} }) for @plots;
-    return if @plots && !draw_files($at, $name, \@plots, \@sheets, "$title. $caption $method");
+    my $below = join ' ', grep { length } $caption, $method;
+    write_script("$at->{data}/$_->{name}.gp", $_->{script}, title => $title, heading => shift @headings, caption => $below, %{ $_->{set} }) for @plots;
+    return if @plots && !draw_files($at, $name, \@plots, \@sheets, "$title. $below");
     my @sources = uniq map { "$at->{name}/runs/$_->{name}/run.h5" } grep { $_->{name} } map { values %{ $_->{by_seed} } } map { @{ $_->{settings} } } @panels;
     write_file("$at->{figures}/$name.about", map { join("\t", map { tr/\t\n/  /r } @$_) . "\n" } [ title => $title ], [ caption => "$caption $method" ],
         [ place => $rows[0]{place} ], (map { [ panel => $_ ] } map { draw_for_report($at, $name, $_) } @plots), (map { [ table => $_->{table} ] } grep { $_->{table} } @panels),

@@ -64,10 +64,10 @@ sub curves {
     my $base = interval(values_of('base', $row->{quantity}, $settings[0]))->{mean};
     my @told = @marks;
     pop @told while @told > 1 && $told[-1] eq 'nan'; # of the controls that were added
-    my $dotted = $row->{paper} ? " Dotted: the paper's final values, " . (uniq(@told) > 1 ? "in the legend's order @{[ join ', ', map { s/nan/none/r } @told ]}." : "all $told[0].") : '';
-    return { script => 'bands.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . $dotted,
+    my $squares = $row->{paper} ? " Squares: the paper's final values, " . (uniq(@told) > 1 ? "in the legend's order @{[ join ', ', map { s/nan/none/r } @told ]}." : "all $told[0].") : '';
+    return { script => 'bands.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . $squares,
         set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@settings)), xlabel => 'update', ylabel => $quantity->{words},
-            low => $quantity->{least}, high => $quantity->{most}, base => $base || '', rests => $row->{paper} ? "@marks" : '', paper => '' } };
+            low => $quantity->{least}, high => $quantity->{most}, base => $base || '', finals => $row->{paper} ? "@marks" : '', paper => '' } };
 }
 
 # [alpha, value] of the paper's, by "CLAIM: QUANTITY" of paper/values.tsv.
