@@ -25,6 +25,7 @@ import surrogate
 import xfoil
 
 DRAWN, JUDGED, SHORTLIST, SHOWN = 256, 32, 4, 4
+CONTROL = "orw-tau0-alpha0"
 MEASURES = {
     "surrogate": f"NeuralFoil's lift over drag, mean of {DRAWN} shapes",
     "valid": "% of them whose surfaces do not cross",
@@ -128,10 +129,11 @@ def summarise(seeds: pd.DataFrame) -> pd.DataFrame:
 def for_gnuplot(table: pd.DataFrame, first: dict[str, NDArray]) -> Iterator[str]:
     """$shapes: row and column of the figure, x, upper, lower. $labels: row, column, both scores, valid. $rows: row, title, means."""
     shown = ["base", *sorted((source for source in first if source.startswith("orw-alpha")), key=lambda source: -float(source.split("alpha")[1]))]
+    shown += [CONTROL] if CONTROL in first else []
     blocks: dict[str, list[str]] = {"shapes": [], "labels": [], "rows": []}
     for i, source in enumerate(shown):
         rows, means = first[source][:SHOWN], table.loc[source]
-        title = "base model" if source == "base" else source.replace("orw-alpha", "α = ")
+        title = {"base": "base model", CONTROL: "no reward"}.get(source, source.replace("orw-alpha", "α = "))
         blocks["rows"].append(f'{i} "{title}" {means["surrogate"]} {means["xfoil"]} {means["converged"]} {means["valid"]}')
         for j, (upper, lower, score, judged, valid) in enumerate(zip(*shapes.surfaces(rows), surrogate.reward(rows), judge(rows), shapes.is_valid(rows))):
             blocks["shapes"] += [*(f"{i} {j} {x:.6f} {high:.8f} {low:.8f}" for x, high, low in zip(shapes.X, upper, lower)), ""]
