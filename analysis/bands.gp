@@ -1,7 +1,8 @@
 # bands.gp - a mean with its band (95 % t interval over seeds) against updates or samples, one line per setting.
 # Set besides common.gp's: xlabel, ylabel, files (one per setting), labels and styles (one per setting), base (level or ""),
 # low and high (what the quantity can be at least and at most, or ""), rests (where each setting is expected to come to rest, nan where
-# that is not known, or ""), finals (likewise, the paper's final values), paper (file "x<TAB>y<TAB>label" or "").
+# that is not known, or ""), finals (likewise, the paper's final values) with ends (their updates),
+# paper (file "x<TAB>y<TAB>label" or "").
 load here."/common.gp"
 set xlabel xlabel noenhanced
 set ylabel ylabel noenhanced
@@ -23,7 +24,7 @@ if (!exists("rests")) { rests = "" }
 if (!exists("finals")) { finals = "" }
 # (gnuplot evaluates a loop's first turn even where there are none.)
 entry(list, i) = words(list) < i || word(list, i) eq "nan" ? NaN : real(word(list, i))
-final_marks = finals eq "" ? "" : ', for [i = 1:words(finals)] "+" using (STATS_max):(entry(finals, i)) with points pointtype 4 linecolor rgb colour(style(i)) notitle'
+final_marks = finals eq "" ? "" : ', for [i = 1:words(finals)] "+" using (entry(ends, i)):(entry(finals, i)) with points pointtype 4 linecolor rgb colour(style(i)) notitle'
 paper_labels = paper eq "" ? "" : ', paper using 1:2:3 with labels offset 0,-1 font ",8" textcolor rgb "#666666" noenhanced notitle'
 
 plot for [i = 1:words(files)] word(files, i) using 1:(inside($2 - $6)):(inside($2 + $6)) with filledcurves \
