@@ -73,6 +73,14 @@ static orw_status choose(experiment *self, const double *accuracy) {
     return take_lowest(self, NULL, "prompts.others", "prompts.others", &self->chosen, &self->others);
 }
 
+static void log_prompts(const experiment *self, const prompts *list, const char *kind, const char *if_unseen) {
+    for (int p = 0; p < list->count; p++) {
+        char text[160];
+        orw_caption_text(self->sprites, &list->caption[p], text, sizeof text);
+        orw_log("%s %d: %s%s", kind, p, text, p < list->seen ? "" : if_unseen);
+    }
+}
+
 orw_status choose_prompts(experiment *self) {
     const orw_config *config = self->program->config;
     ORW_LOCAL(orw_variant_clear) orw_variant base = {0};
@@ -88,16 +96,9 @@ orw_status choose_prompts(experiment *self) {
         ORW_CALL(look_at(self, at, &self->base, &self->candidates, &row));
         ORW_CALL(choose(self, row + ORW_EVALUATION_COMMON + FIRST_PROMPT));
     }
-    for (int p = 0; p < self->chosen.count && !self->program->only_looks; p++) {
-        char text[160];
-        orw_caption_text(self->sprites, &self->chosen.caption[p], text, sizeof text);
-        orw_log("prompt %d: %s%s", p, text, p < self->chosen.seen ? "" : " (not in pre-training)");
-    }
-    for (int p = 0; p < self->others.count && !self->program->only_looks; p++) {
-        char text[160];
-        orw_caption_text(self->sprites, &self->others.caption[p], text, sizeof text);
-        orw_log("held-out prompt %d: %s", p, text);
-    }
+    if (self->program->only_looks) return ORW_OK;
+    log_prompts(self, &self->chosen, "prompt", " (not in pre-training)");
+    log_prompts(self, &self->others, "held-out prompt", "");
     return ORW_OK;
 }
 
