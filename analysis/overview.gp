@@ -12,9 +12,9 @@ control = "orw-tau0-alpha0-seed*"
 array heading[3] = ["reward: the logit of an even digit", "reward: a small JPEG file", "reward: SigLIP's score of “an image of a truck”"]
 array sheet[12] = ["target_image/base", logit."0.8-seed*", logit."0-seed*", "target_image/".control, \
                   "compression/base", small."alpha0.5-seed*", small."alpha0-seed*", "compression/".control, \
-                  "steering/base", truck."0.4-seed*", truck."0-seed*", "steering/offline-alpha0-seed*"]
+                  "steering/base", truck."0.4-seed*", truck."0-seed*", "steering/".control]
 array caption[12] = ["base model", "α = 0.8", "α = 0", "α = 0, no reward", "base model", "α = 0.5", "α = 0", "α = 0, no reward", \
-                    "base model", "α = 0.4", "α = 0", "α = 0, offline"]
+                    "base model", "α = 0.4", "α = 0", "α = 0, no reward"]
 set multiplot
 do for [i = 1:12] {
     left = 10 + 250 * ((i - 1) % 4)
