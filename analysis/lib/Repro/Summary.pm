@@ -57,14 +57,15 @@ sub short_look {
         $seeds == 1 ? 'One seed gives' : 'Two seeds give';
 }
 
-# The first check that leaves a verdict inconclusive; else nothing.
+# How many checks leave a verdict inconclusive, and the first of them; else nothing.
 sub open_sentence {
     my ($results, $verdict) = @_;
-    my $check = first { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $verdict->{verdict} eq 'inconclusive' ? @{ $verdict->{checks} } : () or return;
+    my ($check, @others) = grep { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $verdict->{verdict} eq 'inconclusive' ? @{ $verdict->{checks} } : () or return;
     my $words = for_data(($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity}, $check->{settings}[0]{first});
     my %value = (end => '', base => "the base model's ", relative => 'ratio to the base model in ', kept => 'share of the gain kept in ',
         at_equal_reward => 'difference at equal reward in ');
-    return sprintf 'One interval contains its threshold: %s%s, %s, is %s, and should be %s %s.', $value{ $check->{value} } // "$check->{value} in ", $words,
+    my $count = @others ? (@others + 1) . ' intervals contain their thresholds. One of them' : 'One interval contains its threshold';
+    return sprintf '%s: %s%s, %s, is %s, and should be %s %s.', $count, $value{ $check->{value} } // "$check->{value} in ", $words,
         join(' against ', labels_of(@{ $check->{settings} })), with_interval($check), @$check{qw(test bound)};
 }
 
