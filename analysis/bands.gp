@@ -26,10 +26,12 @@ if (!exists("finals")) { finals = "" }
 entry(list, i) = words(list) < i || word(list, i) eq "nan" ? NaN : real(word(list, i))
 final_marks = finals eq "" ? "" : ', for [i = 1:words(finals)] "+" using (entry(ends, i)):(entry(finals, i)) with points pointtype 4 linecolor rgb colour(style(i)) notitle'
 paper_labels = paper eq "" ? "" : ', paper using 1:2:3 with labels offset 0,-1 font ",8" textcolor rgb "#666666" noenhanced notitle'
+# A line through few evaluations says little about the updates between them, so these are marked.
+curve = words(files) > 0 && STATS_records <= 5 ? "linespoints pointtype 7 pointsize 0.6" : "lines"
 
 plot for [i = 1:words(files)] word(files, i) using 1:(inside($2 - $6)):(inside($2 + $6)) with filledcurves \
          linecolor rgb colour(style(i)) notitle, \
-     for [i = 1:words(files)] word(files, i) using 1:2 with lines linewidth 2 dashtype dash(style(i)) linecolor rgb colour(style(i)) \
+     for [i = 1:words(files)] word(files, i) using 1:2 with @curve linewidth 2 dashtype dash(style(i)) linecolor rgb colour(style(i)) \
          title word(labels, i), \
      for [i = 1:words(rests)] entry(rests, i) with lines dashtype 3 linewidth 1.5 linecolor rgb colour(style(i)) notitle, \
      level with lines dashtype 2 linewidth 1.5 linecolor rgb base_colour title (base eq "" ? "" : "base model") @final_marks @paper_points @paper_labels

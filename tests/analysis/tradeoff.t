@@ -43,6 +43,7 @@ is "$(grep -o '>10[0-9][0-9] ' out/figures/mine/x.svg | xargs)" ">1001 >1025 >10
 printf 'name\tkind\tquantity\truns\tpaper\nx\tcurves\treward_mean\ta:0 a:2\t7 -\n' > out/figures/data/mine/figures.tsv
 "$steps" draw --out out --only mine/x > /dev/null
 is "$(grep "#gpPt3' transform='translate" out/figures/mine/x.svg | sort -u | wc -l)" 1 "a final value of the paper is a square, which no curve can be taken for"
+like "$(cat out/figures/mine/x.svg)" "#gpPt6' transform='translate" "a curve of few evaluations marks them"
 cp -R out longer
 sed -i '$s/^100/200/' longer/figures/data/mine/runs/a-alpha2-*/evaluation.tsv
 printf 'name\tkind\tquantity\truns\tpaper\nx\tcurves\treward_mean\ta:0 a:2\t7 7\n' > longer/figures/data/mine/figures.tsv
