@@ -43,12 +43,12 @@ is "$(grep -o '>10[0-9][0-9] ' out/figures/mine/x.svg | xargs)" ">1001 >1025 >10
 printf 'name\tkind\tquantity\truns\tpaper\nx\tcurves\treward_mean\ta:0 a:2\t7 -\n' > out/figures/data/mine/figures.tsv
 "$steps" draw --out out --only mine/x > /dev/null
 is "$(grep "#gpPt3' transform='translate" out/figures/mine/x.svg | sort -u | wc -l)" 1 "a final value of the paper is a square, which no curve can be taken for"
-like "$(cat out/figures/mine/x.svg)" "#gpPt6' transform='translate" "a curve of few evaluations marks them"
 cp -R out longer
-sed -i '$s/^100/200/' longer/figures/data/mine/runs/a-alpha2-*/evaluation.tsv
+perl -i -pe 'if (s/^100\t//) { my $rest = $_; $_ = join "", map { "${_}00\t$rest" } 1 .. 6 }' longer/figures/data/mine/runs/a-alpha2-*/evaluation.tsv
 printf 'name\tkind\tquantity\truns\tpaper\nx\tcurves\treward_mean\ta:0 a:2\t7 7\n' > longer/figures/data/mine/figures.tsv
 "$steps" draw --out longer --only mine/x > /dev/null
 is "$(grep -o "#gpPt3' transform='translate([0-9.]*" longer/figures/mine/x.svg | sort -u | wc -l)" 2 "and stands at the last update of its own curve"
+is "$(grep -c "#gpPt6' transform='translate" longer/figures/mine/x.svg)" 2 "the evaluations of a curve are marked only if it has few"
 legends() { # legends RUNS: how often RAFT is named in a figure whose second panel shows these runs
     printf 'name\tkind\tquantity\truns\nx\ttradeoff\treward_mean spread\t*\nx\ttradeoff\tspread reward_mean\t%s\n' "$1" > out/figures/data/mine/figures.tsv
     "$steps" draw --out out --only mine/x > /dev/null && grep -o '>raft</t[se]' out/figures/mine/x.svg | wc -l

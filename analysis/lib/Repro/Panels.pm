@@ -6,7 +6,7 @@ package Repro::Panels;
 use strict;
 use warnings;
 use Exporter 'import';
-use List::Util qw(max min uniq);
+use List::Util qw(min uniq);
 use Repro::Controls qw(is_control with_controls);
 use Repro::Measure qw(series values_of);
 use Repro::Rows qw(histograms text_columns most_moved rows_of);
@@ -46,7 +46,7 @@ sub key_rows { my @labels = @_; return (grep { length > 14 } @labels) ? @labels 
 sub curves {
     my ($results, $data, $row, $name, @all) = @_;
     my @settings = grep { $_->{first}{method} ne 'best_of_n' } @all or return;
-    my (@files, @ends);
+    my @files;
     for my $setting (@settings) {
         my %at;
         for my $run (values %{ $setting->{by_seed} }) {
@@ -56,7 +56,6 @@ sub curves {
         }
         push @files, "$name." . (@files + 1) . '.dat';
         write_numbers("$data/$files[-1]", [qw(update mean n low high half)], map { my $found = interval(@{ $at{$_} }); [ $_, @$found{qw(mean n low high)}, $found->{half} // 0 ] } sort { $a <=> $b } keys %at);
-        push @ends, max(0, keys %at);
     }
     my %paper;
     @paper{ split ' ', $row->{runs} } = split ' ', $row->{paper};
@@ -68,7 +67,7 @@ sub curves {
     my $squares = $row->{paper} ? " Squares: the paper's final values, " . (uniq(@told) > 1 ? "in the legend's order @{[ join ', ', map { s/nan/none/r } @told ]}." : "all $told[0].") : '';
     return { script => 'bands.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . $squares,
         set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@settings)), xlabel => 'update', ylabel => $quantity->{words},
-            low => $quantity->{least}, high => $quantity->{most}, base => $base || '', finals => $row->{paper} ? "@marks" : '', ends => "@ends", paper => '' } };
+            low => $quantity->{least}, high => $quantity->{most}, base => $base || '', finals => $row->{paper} ? "@marks" : '', paper => '' } };
 }
 
 # [alpha, value] of the paper's, by "CLAIM: QUANTITY" of paper/values.tsv.
