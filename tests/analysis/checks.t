@@ -38,7 +38,7 @@ like "$(of good C2 verdict changes beside)" \
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
 digits open watched_p_even:0.5:0.98
-like "$("$steps" summary --out open | sed -n 3p)" 'thresholds.*: p(even), .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
+like "$("$steps" summary --out open | sed -n 3p)" '3 intervals contain their thresholds\. One of them: p(even), .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
 digits open judge_confidence:0.9:0.81
 like "$("$steps" summary --out open)" "threshold: ratio to the base model in the judge's confidence" "and names a relative value in words"
 world rows mine <<END
