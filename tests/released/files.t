@@ -4,6 +4,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 no_mpi_daemon
 needs xz
+! command -v gnuplot > /dev/null || svg_only
 orw=$BUILD/bin/orw
 export ORW="$orw" # for the figures
 one=finetune/runs/orw-alpha0.5-seed1
@@ -27,6 +28,20 @@ as_then() {
 # Of two files .npy, within a grey level.
 same_pixels() {
     [ "$(wc -c < "$1")" = "$(wc -c < "$2")" ] && cmp -l "$1" "$2" | perl -ane 'exit 1 if abs(oct($F[1]) - oct($F[2])) > 1'
+}
+# The reward notes its calls in a file, which begins with those that the release has made.
+check_tuned() {
+    has_python numpy || { skip "no Python with NumPy: scripts/dev/python.sh makes one"; return; }
+    mkdir broken && ln -s /bin/false broken/bash # the report fails, which saves its time
+    tune() { run env PATH="$PWD/broken:$PATH" xargs -a "$version/tune.options" "$orw" tune "$@"; }
+    paid=$(wc -l < calls) policy=$(digest tuned/policy.h5) base=$(digest tuned/tune/base/model.h5)
+    tune --calls 50
+    is "$status $(wc -l < calls) $(digest tuned/policy.h5)" "0 $paid $policy" "a finished folder of orw tune costs no call" || tap_show stderr "$err"
+    tune --calls 80
+    is "$status $(digest tuned/tune/base/model.h5)" "0 $base" "a larger budget continues it" || tap_show stderr "$err"
+    [ "$(wc -l < calls)" -gt "$paid" ] && [ "$(wc -l < calls)" -le 80 ]
+    report $? "within that budget"
+    is "$(sort calls | uniq -d)" "" "and scores no design again"
 }
 
 for version in "$ORW_ROOT"/tests/released/[0-9]*; do
@@ -56,6 +71,7 @@ for version in "$ORW_ROOT"/tests/released/[0-9]*; do
         "$orw" export --rows now.csv table/$one/samples/final.h5 > log 2>&1 && cmp now.csv rows.csv
         report $? "samples of a table have their rows" || tap_show log "$(cat log)"
     fi
+    [ ! -e tuned ] || check_tuned
 
     for stopped in in-fit:update in-run:round; do
         finetune --out "${stopped%:*}" --resume

@@ -1,7 +1,7 @@
 #!/bin/sh
 # make.sh CHECKOUT FOLDER - makes FOLDER/files.tar.xz from FOLDER/tiny.conf with the programs of a release, which it builds in CHECKOUT.
 # Once for each release: made again by later code, the files would prove nothing. 1 is of 0.1.0 (commit 54893197), 2 of 0.2.0 (78b991ee),
-# 3 of 0.3.0 (69c82b77).
+# 3 of 0.3.0 (69c82b77), 4 of 0.4.0 (1fa23401).
 set -eu
 here=$(cd "$(dirname "$0")" && pwd) checkout=$(cd "$1" && pwd) folder=$(cd "$2" && pwd)
 mkdir -p "$checkout/tests/released"
@@ -36,12 +36,17 @@ if [ -d "$checkout/tests/diffusion/noise" ]; then # 0.1.0 reads no folders of di
     orw sample diffusion.h5 diffusion.npy --count 4 --seed 3 --solver ab2 --steps 4
     rm -r pipeline
 fi
+{ echo 'span,height'; seq 30 | awk '{ print 1000 * $1 "," $1 % 7 + $1 / 100 }'; } > wings.csv
 if [ -e "$folder/table.conf" ]; then # from 0.3.0 on
-    { echo 'span,height'; seq 30 | awk '{ print 1000 * $1 "," $1 % 7 + $1 / 100 }'; } > wings.csv
     cp "$checkout/examples/reward.py" .
     for kind in latent table; do finetune "$folder/$kind.conf" --out $kind; done
     orw sample "latent/${run#*/}/policy.h5" latent.npy --count 4 --seed 3 --steps 2
     orw export --rows rows.csv "table/${run#*/}/samples/final.h5"
+fi
+if [ -e "$folder/tune.options" ]; then # from 0.4.0 on; python3 needs NumPy
+    cp "$folder/ledger.py" .
+    xargs orw tune --calls 50 < "$folder/tune.options"
+    rm -rf tuned/figures tuned/report.html __pycache__
 fi
 rm tiny.conf
 tar --owner=0 --group=0 --sort=name --exclude=.lock -cf - ./* | xz -9e > "$folder/files.tar.xz"
