@@ -41,7 +41,7 @@ for table in metrics evaluation; do
     column one $table reward_mean > reward
     column one $table part_even_digit > even
     column one $table part_child > child
-    paste reward even child | awk '{ d = $1 - 0.5 * $2 - 0.25 * $3; if (d > 1e-6 || d < -1e-6) exit 1; n++ } END { exit !n }'
+    paste reward even child | awk '{ d = $1 - 0.5 * $2 - 0.25 * $3; if (d > 1e-6 || d < -1e-6) wrong++ } END { exit wrong || !NR }'
     report $? "$table: the reward is the weighted sum of its parts"
 done
 column one evaluation part_child > child

@@ -37,10 +37,8 @@ for program in "$orw"/bin/*; do
     page=$orw/share/man/man1/$(basename "$program").1
     like "$(cat "$page")" '^usage: .*\(CONFIG\|COMMAND\)' "a man page of $(basename "$program")"
 done
-for command in $("$orw/bin/orw" --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p'); do
-    [ -s "$orw/share/man/man1/orw-$command.1" ] || break
-done
-report $? "and of every command"
+commands=$("$orw/bin/orw" --help | sed -n 's/^  \([a-z][a-z-]*\) .*/\1/p' | sort)
+is "$(find "$orw/share/man/man1" -name 'orw-*.1' -size +0 | sed 's,.*/orw-,,; s/\.1$//' | sort)" "${commands:-no commands}" "and of every command"
 like "$(cat "$orw/share/man/man1/finetune.1")" 'weight.tau' "a driver's with its keys"
 if command -v groff > /dev/null; then
     is "$(groff -man -ww -Tutf8 "$orw"/share/man/man1/*.1 2>&1 > pages)" "" "groff has nothing to say against them"
