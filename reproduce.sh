@@ -32,7 +32,7 @@ unset ORW_COMMAND
 stages=()
 profile=quick
 is_named=no # the profile, by --profile
-np=''
+np='' all_cores=no
 only=''
 own='' # the file of --conf
 out=$PWD/results/ # the profile's folder in it
@@ -85,7 +85,7 @@ usage() {
 Options
   --profile NAME   $("$root/scripts/profiles.sh" or) (default quick; of figures alone, that of the results)
   --list-profiles  print these and the further profiles, with cost, purpose and downloads
-  --np N           cores to use (default: all); results do not depend on it
+  --np N           cores to use (default: all that are allotted); results do not depend on it
   --only NAME      one experiment, a folder of experiments/
   --conf FILE      an experiment of your own in place of a profile; paths and results count from the current folder
   --run NAME       only this group of runs, or GROUP/NAME
@@ -266,6 +266,7 @@ stage_build() {
     else
         die "$BUILD: cannot be written, expected the programs in it or BUILD=DIR, a folder of yours, in the environment"
     fi
+    [ $all_cores = no ] || np=$(cores) # now orw can be asked
     finish
 }
 
@@ -349,7 +350,7 @@ case " ${stages[*]} " in
         need_out
         case " ${stages[*]} " in *" build "*) ;; *) plan_experiments ;; esac ;;
 esac
-[ -n "$np" ] || np=$(cores)
+[ -n "$np" ] || np=$(cores) all_cores=yes
 say_total
 for stage in "${stages[@]}"; do
     "stage_$stage"

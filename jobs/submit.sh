@@ -10,8 +10,14 @@ root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 . "$root/scripts/stage-times.sh"
 . "$root/jobs/cost.sh"
 . "$root/jobs/memory.sh"
-. "$root/jobs/environment.sh"
-forget_outer_job
+
+# sbatch hands the whole environment on, and srun would take what describes the submitter's own job for options.
+outer_job=''
+if [ -n "${SLURM_JOB_ID:-}" ]; then
+    outer_job=$("$bin/orw" info --job-variables 2> /dev/null) || outer_job=unknown
+    # shellcheck disable=SC2086 # names
+    [ "$outer_job" = unknown ] || unset -v $outer_job
+fi
 
 me=submit.sh heading='Usage: jobs/submit.sh' alone=./reproduce.sh
 if through_orw; then
@@ -391,6 +397,7 @@ tell_jobs() {
 
 parse_arguments "$@"
 check
+[ "$outer_job" != unknown ] || die "$bin/orw: missing or out of date, $rebuild"
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 out=$(realpath -m "$out")

@@ -8,8 +8,8 @@ outcome=''
 pace=''           # the time that this machine takes, in percent of the listed times; empty until it is measured
 listed=0 taken=0  # tenths of a second, of the experiments that have run from nothing
 
-# Of the machine, or as many of them as this job may use; nproc alone obeys OMP_NUM_THREADS, which is about something else.
-cores() { env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc; }
+# Those that may be used here. Until orw is built, those of the affinity mask; nproc alone would obey OMP_NUM_THREADS.
+cores() { "$bin/orw" info --cores 2> /dev/null | grep -x '[1-9][0-9]*' || env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc; }
 read_clock() { clock=${EPOCHREALTIME:-$SECONDS.000000} clock=$((10#${clock/[.,]/} / 100000)); } # in tenths of a second
 human() { # human SECONDS
     if [ "$1" -lt 90 ]; then echo "$1 s"

@@ -14,7 +14,8 @@ die() {
     exit 2
 }
 [ $# -ge 3 ] || die "found $# arguments, expected CONFIG OUT PENDING"
-config=$1 out=$2 pending=$3 cores=${NP:-$(nproc)} grid=${GRID:-6} orw=${BUILD:-$root/build}/bin/orw
+config=$1 out=$2 pending=$3 grid=${GRID:-6} orw=${BUILD:-$root/build}/bin/orw
+cores=${NP:-$("$orw" info --cores)}
 shift 3
 [[ $cores =~ ^[1-9][0-9]*$ ]] || die "NP: found '$cores', expected a whole number from 1 up"
 [[ $grid =~ ^[1-9][0-9]?$ ]] || die "GRID: found '$grid', expected a whole number from 1 to 99"

@@ -3,6 +3,7 @@
 #include "orw/local.h"
 #include "orw/method.h"
 #include "orw/metrics.h"
+#include "orw/private/allocation.h"
 #include "orw/reward.h"
 #include "orw/scene.h"
 #include "orw/store.h"
@@ -14,16 +15,20 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <zlib.h>
 
 #include "pipeline.h"
 #include "table.h"
 
 static const char usage[] =
-    "usage: orw info [FILE...]\n"
+    "usage: orw info [FILE... | OPTION]\n"
     "What each FILE is (run, samples, checkpoint, model, safetensors, IDX), what it holds and where it comes from.\n"
     "Without FILE: this build, its libraries, the kernels in use, the data sets that are found, the\n"
-    "fine-tuning methods, the rewards.\n";
+    "fine-tuning methods, the rewards.\n"
+    "\n"
+    "  --cores          print how many cores may be used here, within a SLURM job or a container's quota\n"
+    "  --job-variables  print the names of the variables that a job submitted from here must not inherit\n";
 
 static void print_pair(const char *key, const char *value) {
     printf("  %-26s %.*s%s\n", key, (int)strcspn(value, "\n"), value, strchr(value, '\n') ? " ..." : "");
@@ -247,8 +252,25 @@ static orw_status describe_build(void) {
     return ORW_OK;
 }
 
-static orw_status answer(void *unused, const orw_cli_operands *files) {
-    (void)unused;
+/* ---------------------------------------------------------------- the allocation, for scripts ------------------- */
+
+typedef struct questions {
+    bool cores, job_variables;
+} questions;
+
+static orw_status describe_allocation(const questions *asked, int files) {
+    if (asked->cores + asked->job_variables + files > 1)
+        return orw_error(ORW_ERR_INPUT, "orw info: found %s with further arguments, expected it alone",
+                         asked->cores ? "--cores" : "--job-variables");
+    if (asked->cores) printf("%d\n", orw_allocation_cores());
+    for (char **entry = environ; asked->job_variables && *entry; entry++)
+        if (!orw_role_inherits(ORW_ROLE_BATCH_JOB, *entry)) printf("%.*s\n", (int)strcspn(*entry, "="), *entry);
+    return ORW_OK;
+}
+
+static orw_status answer(void *request, const orw_cli_operands *files) {
+    const questions *asked = request;
+    if (asked->cores || asked->job_variables) return describe_allocation(asked, files->count);
     if (files->count == 0) return describe_build();
     for (int i = 0; i < files->count; i++) {
         const char *path = files->words[i];
@@ -259,6 +281,9 @@ static orw_status answer(void *unused, const orw_cli_operands *files) {
 }
 
 int orw_cli_info(int argc, char **argv) {
-    const orw_cli_option none = {NULL, ORW_CLI_SWITCH, NULL, 0, 0};
-    return orw_cli_run(argc, argv, usage, &none, 0, INT_MAX, answer, NULL);
+    questions asked = {false, false};
+    const orw_cli_option options[] = {{"--cores", ORW_CLI_SWITCH, &asked.cores, 0, 0},
+                                      {"--job-variables", ORW_CLI_SWITCH, &asked.job_variables, 0, 0},
+                                      {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    return orw_cli_run(argc, argv, usage, options, 0, INT_MAX, answer, &asked);
 }

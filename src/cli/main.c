@@ -3,6 +3,8 @@
 #include <string.h>
 
 #include "cli.h"
+#include "orw/local.h"
+#include "orw/private/allocation.h"
 
 typedef enum group { COMMON, EXPERIMENTS, SAMPLES, MODELS, INSTALLATION, GROUPS } group;
 static const char *const headings[GROUPS] = {
@@ -77,6 +79,12 @@ static const command *find_command(const char *name) {
     return NULL;
 }
 
+static bool starts_ranks(const command *chosen, int argc, char **argv) {
+    for (int i = 2; i < argc; i++)
+        if (orw_is_choice("--help|-h", argv[i])) return false;
+    return orw_is_choice("tune|reproduce", chosen->name);
+}
+
 static int run(int argc, char **argv) {
     const command *chosen = argc < 2 ? NULL : find_command(argv[1]);
     /* A script or driver must not inherit this CPU's choice of BLAS kernels: its jobs may run on other machines. */
@@ -93,7 +101,9 @@ static int run(int argc, char **argv) {
         return 0;
     }
     if (strcmp(argv[chosen && argc > 2 ? 2 : 1], "--version") == 0) return orw_cli_status(orw_cli_version());
-    return chosen ? chosen->run(argc - 1, argv + 1) : unknown(argv[1]);
+    if (!chosen) return unknown(argv[1]);
+    if (starts_ranks(chosen, argc, argv)) status = orw_task_check_single(ORW_FORMAT("orw %s", chosen->name));
+    return status == ORW_OK ? chosen->run(argc - 1, argv + 1) : orw_cli_status(status);
 }
 
 int main(int argc, char **argv) {

@@ -1,6 +1,6 @@
 /* comm.c - MPI's beginning and end, and how ranks agree on what went wrong. */
 #include "comm.h"
-#include "interactive.h"
+#include "task.h"
 #include "watch.h"
 
 #include <limits.h>
@@ -18,27 +18,19 @@ enum {
 static const double patience = 15;
 
 /* Where launcher and library are different MPIs, every process believes that it is alone, and all would do the same
- * work on the same files. The innermost launcher says best how many it has started: any that speaks of one is believed.
- */
+ * work on the same files. */
 static orw_status check_launcher(int size) {
-    static const char *const sizes[] = {"OMPI_COMM_WORLD_SIZE", "PMI_SIZE", "MV2_COMM_WORLD_SIZE",
-                                        "SLURM_STEP_NUM_TASKS"};
-    const char *name = NULL;
-    for (size_t i = 0; size == 1 && i < sizeof sizes / sizeof *sizes; i++) {
-        const char *text = getenv(sizes[i]);
-        if (text && atoi(text) == 1) return ORW_OK;
-        if (text && atoi(text) > 1 && !name) name = sizes[i];
-    }
-    if (!name) return ORW_OK;
+    const orw_task_info task = orw_task_self();
+    if (size > 1 || task.size == 1) return ORW_OK;
     char library[MPI_MAX_LIBRARY_VERSION_STRING] = "";
     int length;
     MPI_Get_library_version(library, &length);
     library[strcspn(library, ",\n")] = '\0';
     return orw_error(
         ORW_ERR_INPUT,
-        "%s = %s: found 1 process by MPI, expected as many as the launcher has started; it does not belong "
+        "%s = %d: found 1 process by MPI, expected as many as the launcher has started; it does not belong "
         "to the MPI of this program, %s",
-        name, getenv(name), library);
+        task.size_variable, task.size, library);
 }
 
 static orw_status find_nodes(orw_comm *comm) {
@@ -69,7 +61,7 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
     ORW_MPI(MPI_Initialized(&is_there));
     if (!is_there) {
         int provided; /* orw_deal asks for it */
-        orw_leave_interactive_step();
+        orw_task_leave_step_if_alone();
         ORW_MPI(MPI_Init_thread(argc, argv, MPI_THREAD_SERIALIZED, &provided));
     }
     orw_comm *made = calloc(1, sizeof *made);
@@ -113,15 +105,6 @@ orw_status orw_comm_alone(orw_comm **comm) {
     (*comm)->mpi = (*comm)->last = (*comm)->node = (*comm)->nodes = MPI_COMM_NULL;
     (*comm)->size = 1;
     return ORW_OK;
-}
-
-bool orw_comm_is_first(void) {
-    static const char *const ranks[] = {"OMPI_COMM_WORLD_RANK", "PMIX_RANK", "PMI_RANK"};
-    for (size_t i = 0; i < sizeof ranks / sizeof *ranks; i++) {
-        const char *rank = getenv(ranks[i]);
-        if (rank) return strcmp(rank, "0") == 0;
-    }
-    return true;
 }
 
 /* The lowest rank that failed, INT_MAX if none did. A rank that succeeded waits for all the others; one that failed

@@ -11,8 +11,6 @@ static orw_status capture(const char *const *command, FILE *file, char **output,
     enum { MOST_BYTES = 16 << 20 };
     ORW_LOCAL(orw_supervisor_destroy) orw_supervisor *supervisor = NULL;
     if (!file) return orw_error(ORW_ERR_SYSTEM, "no file for the output of %s: %s", command[0], strerror(errno));
-    if (orw_launcher_started_us())
-        return orw_error(ORW_ERR_INPUT, "found mpirun in front, expected none: this command starts its own ranks");
     ORW_CALL(orw_supervisor_create(1, &supervisor));
     orw_supervisor_start(supervisor, command[0], &(orw_launch){.command = command, .options = ""}, fileno(file));
     while (orw_supervisor_running(supervisor)) orw_supervisor_poll(supervisor);

@@ -7,6 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "orw/private/allocation.h"
+
 /* Bound ranks of several jobs would all sit on the first cores, and Open MPI does not count hardware threads. */
 #ifdef OPEN_MPI
 #define MPIRUN_OPTIONS "--bind-to none --oversubscribe"
@@ -36,18 +38,8 @@ bool orw_launcher_is_installed(void) {
     return false;
 }
 
-bool orw_launcher_spans_nodes(void) {
-    return atoi(variable("SLURM_JOB_NUM_NODES")) > 1 || *variable("PBS_JOBID") || *variable("LSB_JOBID");
-}
-
-bool orw_launcher_started_us(void) {
-    return atoi(variable("OMPI_COMM_WORLD_SIZE")) > 1 || atoi(variable("MPI_LOCALNRANKS")) > 1;
-}
-
-/* Inside a step of SLURM, a process without mpirun takes itself for one of the step's tasks. */
 bool orw_launcher_is_needed(const orw_launch *launch) {
-    if (launch->ranks != 1 || launch->concurrent) return launch->ranks > 1;
-    return orw_launcher_is_named() || (*variable("SLURM_STEP_ID") && orw_launcher_is_installed());
+    return launch->ranks > 1 || (launch->ranks == 1 && !launch->concurrent && orw_launcher_is_named());
 }
 
 /* mpirun notices a lost host after five intervals: a quarter later than the ranks do (parallel/watch.c), and after 25
@@ -63,18 +55,25 @@ static void set_keepalive(const char *prefix) {
     }
 }
 
+/* In a step of SLURM, mpirun would begin on the first node of the job, where the step may have no CPU. */
+static void stay_on_node(void) {
+    setenv("OMPI_MCA_ras", "^slurm", 0);
+    setenv("PRTE_MCA_ras", "^slurm", 0);
+}
+
 static void set_environment(const orw_launch *launch) {
+    if (orw_allocation_is_task() && !orw_launcher_is_named()) stay_on_node();
+    orw_role_assume(ORW_ROLE_PROGRAM);
     set_keepalive("OMPI");
     set_keepalive("PRTE"); /* Open MPI 5 */
     /* Outside a batch system's allocation, others may need the core of a waiting rank. */
-    if (!*variable("SLURM_JOB_ID") && !orw_launcher_spans_nodes()) set_default("OMPI_MCA_mpi_yield_when_idle", 1);
+    if (!orw_allocation_is_reserved()) set_default("OMPI_MCA_mpi_yield_when_idle", 1);
     if (geteuid() == 0) {
         set_default("OMPI_ALLOW_RUN_AS_ROOT", 1);
         set_default("OMPI_ALLOW_RUN_AS_ROOT_CONFIRM", 1);
     }
     if (!launch->concurrent) return;
     unsetenv("ORW_TERMINAL"); /* the scheduler shows the progress */
-    unsetenv("SLURM_STEP_NUM_TASKS");
     /* A reward's program chooses its GPU by the local rank, which each mpirun counts from 0. */
     setenv(launch->ranks > 1 ? "ORW_LOCAL_RANK_OFFSET" : "ORW_LOCAL_RANK", ORW_FORMAT("%d", launch->slot), 1);
 }

@@ -15,8 +15,6 @@ typedef struct orw_launch {
 
 bool orw_launcher_is_named(void);     /* by $MPIRUN */
 bool orw_launcher_is_installed(void); /* mpirun, on the PATH */
-bool orw_launcher_spans_nodes(void);  /* may mpirun place ranks on other machines of an allocation? */
-bool orw_launcher_started_us(void);   /* is this process one of several ranks of an mpirun? */
 bool orw_launcher_is_needed(const orw_launch *launch);
 /* In a child process: sets the environment and executes the job, or exits with status 2 after an error message. */
 _Noreturn void orw_launcher_exec(const orw_launch *launch);

@@ -4,6 +4,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "orw/private/allocation.h"
 #include "orw/private/driver.h"
 #include "orw/private/job_table.h"
 #include "supervisor.h"
@@ -72,7 +73,7 @@ static orw_status read_plan(scheduler *self) {
  * and share all the cores. */
 static int share_of_cores(const scheduler *self, int position) {
     const int cores = self->request->cores, remainder = self->pending % cores;
-    if (position >= remainder || orw_launcher_spans_nodes()) return 1;
+    if (position >= remainder || orw_allocation_spans_nodes()) return 1;
     return cores / remainder + (position < cores % remainder);
 }
 
@@ -88,7 +89,7 @@ static void run_concurrently(scheduler *self) {
     orw_supervisor *supervisor = self->supervisor;
     orw_progress progress;
     int next = 1, started = 0, done = 0;
-    if (orw_launcher_spans_nodes()) orw_log("the runs share this node; orw submit spreads them over a cluster");
+    if (orw_allocation_spans_nodes()) orw_log("the runs share this node; orw submit spreads them over a cluster");
     orw_progress_begin(&progress, "runs", 0, self->pending);
     for (;;) {
         for (; next < self->table.count && orw_supervisor_free_slot(supervisor) >= 0; next++)
@@ -105,7 +106,7 @@ static void run_concurrently(scheduler *self) {
 
 /* Only a single mpirun spreads its ranks over the nodes of an allocation. */
 static bool runs_concurrently(const scheduler *self) {
-    return self->pending > 1 && (!orw_launcher_spans_nodes() || self->pending >= self->fewest);
+    return self->pending > 1 && (!orw_allocation_spans_nodes() || self->pending >= self->fewest);
 }
 
 static orw_status schedule(scheduler *self) {
@@ -140,8 +141,7 @@ static orw_status run(scheduler *self) {
     const orw_jobs *request = self->request;
     const bool one_job = request->cores == 1 || orw_launcher_is_named();
     if (request->cores < 1) return orw_error(ORW_ERR_INPUT, "--jobs: found %d, expected 1 or more", request->cores);
-    if (orw_launcher_started_us())
-        return orw_error(ORW_ERR_INPUT, "--jobs: found under mpirun, expected one of the two");
+    ORW_CALL(orw_task_check_single("--jobs"));
     ORW_CALL(orw_supervisor_create(one_job ? 1 : request->cores, &self->supervisor));
     if (!one_job) return schedule(self);
     run_alone(self, request->command[0], "", request->cores, STDOUT_FILENO);

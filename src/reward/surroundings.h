@@ -2,9 +2,7 @@
 #ifndef ORW_REWARD_SURROUNDINGS_H
 #define ORW_REWARD_SURROUNDINGS_H
 
-#include <sched.h>
-#include <stdbool.h>
-
+#include "orw/private/allocation.h"
 #include "orw/reward.h"
 
 /* The value of ORW_COLUMNS for a reward that is being opened, which keeps it because another experiment may change the
@@ -16,14 +14,5 @@ orw_status orw_reward_export_columns(const char *columns);
 /* The environment of a reward's program, with ORW_RANK, ORW_LOCAL_RANK, ORW_COLUMNS unless `columns` is NULL, and
  * ORW_SCRATCH unless `scratch` is empty. One block for free(); NULL: no memory. */
 char **orw_reward_environment(const char *scratch, const char *columns);
-
-/* mpirun binds a rank to one core, and whatever the rank starts inherits that. Between these two calls this thread may
- * use all of its launcher's cores, if the ranks leave some idle or OMP_NUM_THREADS asks for more than the rank has. */
-typedef struct orw_binding {
-    bool loosened;
-    cpu_set_t before;
-} orw_binding;
-orw_binding orw_binding_loosen(void);
-void orw_binding_restore(const orw_binding *binding);
 
 #endif

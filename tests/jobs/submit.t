@@ -7,6 +7,7 @@ here=$PWD
 mkdir -p fake build/bin
 PATH=$here/fake:$PATH
 export SCHEDULER="$BUILD/bin/finetune"
+ln -s "$BUILD/bin/orw" build/bin
 BUILD=$here/build
 export PATH BUILD here
 for variable in ORW_PARTITION ORW_ACCOUNT ORW_RANKS ORW_RANKS_PER_NODE ORW_TIME ORW_WARNING ORW_RESTARTS ORW_AT_ONCE ORW_SBATCH ORW_LAUNCH; do

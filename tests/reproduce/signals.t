@@ -131,7 +131,7 @@ is "$?" 75 "another stage is left"
 
 # figures, build and check: ended at once, with all that they started
 mkdir -p results/smoke && echo none > results/smoke/run.h5
-printf '#!/bin/sh\necho $$ > drawing\nsleep 20\n' > build/bin/orw
+printf '#!/bin/sh\n[ "$1" != info ] || exit 2\necho $$ > drawing\nsleep 20\n' > build/bin/orw
 chmod +x build/bin/orw
 printf '.PHONY: build check\nbuild check:\n\t@echo $$$$ > drawing; sleep 20\n' > Makefile
 sed -i 's/^stage_setup() {/&\n    return 0/' reproduce.sh

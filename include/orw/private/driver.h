@@ -18,7 +18,7 @@ typedef struct orw_jobs {
 /* --jobs: runs the experiment in child processes, and passes signals on to them until it returns. Returns the exit
  * status of a driver, and has printed any error. The caller must not have started MPI. */
 int orw_jobs_run(const orw_jobs *request);
-/* The same for one command without MPI. On success *output is its standard output, which the caller frees. With
+/* The same for one command without a launcher. On success *output is its standard output, which the caller frees. With
  * `output` NULL it is discarded. */
 int orw_jobs_capture(const char *const *command, char **output);
 
