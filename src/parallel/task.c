@@ -8,6 +8,7 @@
 
 #include "orw/local.h"
 #include "orw/parallel.h"
+#include "orw/private/cgroup.h"
 
 /* Every list has mpirun before SLURM, which may have started mpirun's daemon. MPICH's may tell only its node's ranks.
  */
@@ -39,32 +40,53 @@ static bool is_srun_innermost(void) {
            !orw_first_variable(ORW_NAMES("OMPI_COMM_WORLD_SIZE", "MV2_COMM_WORLD_SIZE", "MPI_LOCALNRANKS"));
 }
 
-/* The process that srun has started, if that is a shell or a script in front of this one; else 0. */
-static int wrapper(void) {
-    const int task = orw_first_number(ORW_NAMES("SLURM_TASK_PID"));
-    return task == getpid() ? 0 : task;
+/* The process that SLURM has started: this one, or a shell or script in front of it. */
+static int task_process(void) {
+    const int told = orw_first_number(ORW_NAMES("SLURM_TASK_PID"));
+    return told > 0 ? told : getpid();
+}
+
+static bool is_wrapped(void) {
+    return task_process() != getpid();
+}
+
+typedef struct command_line {
+    char words[1024]; /* each ends with a zero byte */
+    size_t length;    /* 0: it cannot be read */
+} command_line;
+
+static command_line command_of(int process) {
+    command_line line = {.length = 0};
+    FILE *file = fopen(ORW_FORMAT("/proc/%d/cmdline", process), "re");
+    if (!file) return line;
+    line.length = fread(line.words, 1, sizeof line.words - 1, file);
+    fclose(file);
+    return line;
 }
 
 /* A shell with neither script nor command reads what is typed. */
-static bool is_interactive_shell(const char *words, size_t length) {
-    const size_t name = strlen(words);
-    if (name < 2 || strcmp(words + name - 2, "sh") != 0) return false;
-    for (size_t at = name + 1; at < length; at += strlen(words + at) + 1)
-        if (words[at] != '-') return false;
+static bool is_interactive_shell(int process) {
+    const command_line line = command_of(process);
+    const size_t name = strlen(line.words);
+    if (name < 2 || strcmp(line.words + name - 2, "sh") != 0) return false;
+    for (size_t at = name + 1; at < line.length; at += strlen(line.words + at) + 1)
+        if (line.words[at] != '-') return false;
     return true;
 }
 
-/* The shell of `srun -n 2 --pty bash` is task 0 of two, but task 1 has long ended. A batch script, which SLURM runs
- * under a name of its own, has the variables of the step that it was submitted from. */
+/* The name that SLURM gives a script is lost by `exec`, and the parent "slurmstepd: [7.batch]" may be hidden. */
+static bool is_batch_script(int process) {
+    static const char script[] = "/slurm_script";
+    const int parent = (int)orw_number_in_file(ORW_FORMAT("/proc/%d", process), "status", "PPid:");
+    const command_line own = command_of(process), above = command_of(parent);
+    return memmem(own.words, own.length, script, sizeof script) || strstr(above.words, ".batch]");
+}
+
+/* A batch job has the variables of the step that it was submitted from. The shell of `srun -n 2 --pty bash` is task 0
+ * of two, but task 1 has long ended. */
 static bool only_inherits_step(void) {
-    static const char batch_script[] = "/slurm_script";
-    char words[1024] = "";
-    FILE *file = wrapper() ? fopen(ORW_FORMAT("/proc/%d/cmdline", wrapper()), "re") : NULL;
-    if (!file) return false;
-    const size_t length = fread(words, 1, sizeof words - 1, file);
-    fclose(file);
-    return memmem(words, length, batch_script, sizeof batch_script) ||
-           (getenv("SLURM_PTY_PORT") && is_interactive_shell(words, length));
+    return is_batch_script(task_process()) ||
+           (is_wrapped() && getenv("SLURM_PTY_PORT") && is_interactive_shell(task_process()));
 }
 
 bool orw_allocation_is_task(void) {
@@ -74,7 +96,7 @@ bool orw_allocation_is_task(void) {
 /* Open MPI aborts in a step without PMI, and in the second program that a task's script starts. */
 void orw_task_leave_step_if_alone(void) {
     if (!is_srun_innermost()) return;
-    const bool can_join = !wrapper() && orw_first_variable(ORW_NAMES(MPI_RANKS));
+    const bool can_join = !is_wrapped() && orw_first_variable(ORW_NAMES(MPI_RANKS));
     if (only_inherits_step() || (orw_task_self().size == 1 && !can_join)) orw_role_assume(ORW_ROLE_PROGRAM);
 }
 
@@ -101,11 +123,11 @@ bool orw_task_has_other_runs(void) {
     return orw_first_variable(ORW_NAMES("ORW_LOCAL_RANK", "SLURM_ARRAY_TASK_ID"));
 }
 
-/* A script under srun may give each task its own work. If it does not, the lock on the results refuses all but one. */
+/* A script under srun may give each task its own work. If it does not, the lock on the results keeps them apart. */
 orw_status orw_task_check_single(const char *what) {
     const int size = orw_task_self().size;
     const bool by_srun = is_srun_innermost();
-    if (size == 1 || (by_srun && wrapper())) return ORW_OK;
+    if (size == 1 || (by_srun && (is_wrapped() || only_inherits_step()))) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "%s: starts its own ranks; found %d %s in front, expected %s", what, size,
                      by_srun ? "tasks of srun" : "ranks of mpirun",
                      by_srun ? "one, as in srun -n 1 -c CORES" : "no launcher");

@@ -1,17 +1,18 @@
 # shellcheck shell=sh disable=SC2086,SC2016 # lists of variables; commands for other shells
 # allocation.t - the cores of a job or container, and what children inherit of a launcher. SLURM is only its variables here.
 . "$ORW_ROOT/tests/tap.sh"
-needs bash
+needs bash perl
 unset MPIRUN PBS_JOBID LSB_JOBID $(env | sed -n 's/^\(SLURM_[A-Z_]*\)=.*/\1/p')
 orw=$BUILD/bin/orw
 job='SLURM_JOB_ID=7 SLURM_JOBID=7 SLURM_NODELIST=localhost SLURM_JOB_NUM_NODES=1 SLURM_TASKS_PER_NODE=1 SLURM_CPUS_ON_NODE=2'
 step="$job SLURM_STEP_ID=0 SLURM_STEPID=0 SLURM_STEP_NUM_TASKS=1 SLURM_PROCID=0"
 pmix='PMIX_RANK=0 PMIX_NAMESPACE=slurm.pmix.7.0 PMIX_SERVER_TMPDIR=gone'
-# What stands between SLURM and a command: nothing, a task's script, a batch script, a shell that is typed into.
+# What stands between SLURM and a command: nothing, a task's script, a batch script without and with exec, a shell that is typed into.
 task() { sh -c 'SLURM_TASK_PID=$$ exec env "$@"' sh "$@"; }
 echo 'SLURM_TASK_PID=$$ env "$@"; exit' | tee script > slurm_script
 script() { sh ./script "$@"; }
 batch() { sh ./slurm_script "$@"; }
+executed() { perl -e '$0 = "slurmstepd: [7.batch]"; exit !!system @ARGV' sh -c 'SLURM_TASK_PID=$$ exec env "$@"' sh "$@"; }
 typed() { echo "SLURM_TASK_PID=\$\$ SLURM_PTY_PORT=1 env $(printf "'%s' " "$@"); exit" | bash; }
 
 # ---- cores
@@ -89,6 +90,8 @@ schedule task $step SLURM_JOB_NUM_NODES=2 ./toy --jobs 2
 is "$(noted OMPI_MCA_ras)" OMPI_MCA_ras "a task's ranks stay on its node"
 schedule batch $step SLURM_JOB_NUM_NODES=2 PMI_NO_FORK=1 ./toy --jobs 2
 is "$status $(noted OMPI_MCA_ras)" "0 " "those of a batch script do not"
+schedule executed $step SLURM_JOB_NUM_NODES=2 SLURM_STEP_NUM_TASKS=2 ./toy --jobs 2
+is "$status $(noted OMPI_MCA_ras)" "0 " "nor those of a command that it executes, whatever step it was submitted from"
 schedule env $job PMI_NO_FORK=1 ./toy --jobs 1
 is "$(noted PMI_NO_FORK)" PMI_NO_FORK "without a launcher, its variables are the user's"
 
