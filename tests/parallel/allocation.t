@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2086,SC2016 # lists of variables; commands for other shells
+# shellcheck shell=sh disable=SC2046,SC2086,SC2016 # lists of variables; commands for other shells
 # allocation.t - the cores of a job or container, and what children inherit of a launcher. SLURM is only its variables here.
 . "$ORW_ROOT/tests/tap.sh"
 needs bash perl
