@@ -114,7 +114,8 @@ orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, cons
     double *row = calloc((size_t)orw_evaluation_width(setup->rewards, setup->observer), sizeof *row);
     ORW_CALL(
         orw_comm_agree(setup->place->comm, row ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for an evaluation")));
-    ORW_CALL(orw_draw_samples(set, &sampler, seed, false));
+    ORW_CALL(orw_check_clamp(setup));
+    ORW_CALL(orw_draw_samples(set, &sampler, seed, orw_asks_for(setup->place->config, "finetune.clamp")));
     ORW_CALL(orw_score_samples(set, seed));
     ORW_CALL(measure(evaluation, seed, &solver, row));
     row[SUSPECT] = orw_is_suspect(setup->rewards, table, row);

@@ -74,7 +74,7 @@ static void test_images(fixture *self) {
     ok(below > 0 && above > 0, "without it %d pixels lie below -1 and %d above 1", below, above);
     ok(wrong == 0, "with it the reward sees these at -1 and 1, and all others as they were");
     ok(apart < 1e-5f, "the loss learns what the reward has seen (off by %.1e)", (double)apart);
-    ok(last.evaluated > 1, "evaluations are left alone");
+    ok(whole.evaluated > 1 && last.evaluated == 1, "evaluations score what is trained on");
 }
 
 static void tests(fixture *self) {
