@@ -28,7 +28,8 @@ static const char usage[] =
     "\n"
     "  --count N       samples (default 64)\n"
     "  --seed S        of the noise that the flow starts from (default 0)\n"
-    "  --solver NAME   euler, midpoint, heun, ab2, ab3, abm or adaptive (default midpoint)\n"
+    "  --solver NAME   euler, midpoint, heun, ab2, ab3, abm or adaptive (default: the solver that a policy\n"
+    "                  was evaluated with, and its steps, tolerance and shift; for other models midpoint)\n"
     "  --steps N       of the solver (default 8); adaptive: the first step tried is 1/N\n"
     "  --tolerance X   of one adaptive step (default 1e-4)\n"
     "  --label L       class, for models that take one (default: each in turn); -1: none, which only a model trained\n"
@@ -59,6 +60,21 @@ static orw_status read_number(const char *option, const char *text, double least
     *value = strtod(text, &end);
     if (end != text && !*end && *value >= least && *value <= most) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "%s: '%s', expected a number from %g to %g", option, text, least, most);
+}
+
+/* What the options leave open is taken from a policy's provenance, unless they name another solver. */
+static void complete_solver(const orw_dictionary *about, request *asked) {
+    const char *kind = orw_dictionary_get(about, "solver.kind"), *steps = orw_dictionary_get(about, "solver.steps");
+    const char *shift = orw_dictionary_get(about, "solver.shift");
+    if (kind && steps && (!asked->solver || strcmp(asked->solver, kind) == 0)) {
+        asked->solver = kind;
+        if (!asked->steps) asked->steps = atoi(steps);
+        if (!asked->shift && shift && atof(shift) > 0) asked->shift = shift;
+        if (!asked->tolerance && strcmp(kind, "adaptive") == 0)
+            asked->tolerance = orw_dictionary_get(about, "solver.tolerance");
+    }
+    if (!asked->solver) asked->solver = "midpoint";
+    if (asked->steps < 1) asked->steps = 8;
 }
 
 /* Errors name the options, not keys of a configuration. */
@@ -341,7 +357,7 @@ static orw_status list_classes(const orw_network *network, const int *conditions
     return ORW_OK;
 }
 
-static orw_status sample(const orw_comm *comm, const request *asked) {
+static orw_status sample(const orw_comm *comm, request *asked) {
     models m = {.digest = ""};
     orw_dictionary *about = NULL;
     float *x = NULL, *classes = NULL;
@@ -349,10 +365,11 @@ static orw_status sample(const orw_comm *comm, const request *asked) {
     int64_t evaluations = 0;
     orw_solver solver;
     orw_plan plan;
-    orw_status status = choose_solver(asked, &solver);
-    if (status == ORW_OK) status = orw_plan_make(comm, asked->count, 1, &plan);
-    if (status == ORW_OK) status = open_models(asked, &m);
-    if (status != ORW_OK) goto done;
+    orw_status status;
+    ORW_TRY(status, orw_plan_make(comm, asked->count, 1, &plan), done);
+    ORW_TRY(status, open_models(asked, &m), done);
+    complete_solver(m.about, asked);
+    ORW_TRY(status, choose_solver(asked, &solver), done);
     orw_network_shape(m.flow.network, &height, &width, &channels);
     const size_t D = (size_t)height * (size_t)width * (size_t)channels;
     const orw_space space = orw_space_resolve((orw_space){.flow = m.flow.network, .decoder = decoder_of(&m)});
@@ -395,7 +412,7 @@ static orw_status find_place(const char *to, const char *input, char place[ORW_O
 }
 
 int orw_cli_sample(int argc, char **argv) {
-    request asked = {.solver = "midpoint", .precision = "f32", .count = 64, .steps = 8, .label = each};
+    request asked = {.precision = "f32", .count = 64, .label = each};
     const orw_cli_option options[] = {{"--count", ORW_CLI_INT, &asked.count, 1, 1 << 24},
                                       {"--seed", ORW_CLI_INT, &asked.seed, 0, INT_MAX},
                                       {"--solver", ORW_CLI_TEXT, &asked.solver, 0, 0},

@@ -119,8 +119,8 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"weight.target_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
      "choose tau in each round so that the effective sample size of the weights is this share of the batch, whatever "
-     "the reward's scale; try 0.7. Weights then have mean 1, and weight.tau only matters if it is 0, for no reward. 0: "
-     "off",
+     "the reward's scale; try 0.7. Weights then have mean 1, and weight.tau only matters if it is 0, for no reward; with "
+     "a weight.control_variate of 1 or more the weights then go to random samples. 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.target_distance", ORW_REAL, "", "0", 0, 1e9, NULL,
      "adjust alpha after each round, between 0.1 and 100 times the run's, so that the velocity distance in training "
@@ -138,8 +138,12 @@ const orw_option orw_finetune_options[] = {
      "diffusion models only: before this t the policy is v_ref + (t / blend_until)^2 (v - v_ref), so that the "
      "optimiser's noise does not tint the samples; try 0.1. Such a policy cannot be exported. 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.solver_steps", ORW_INT, "steps", "0", 0, 10000, NULL,
+     "solver steps for the training samples; evaluations keep solver.steps. Fewer steps need the control variate, "
+     "without which their error is learnt. 0: solver.steps",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.clamp", ORW_BOOL, "", "false", 0, 0, NULL,
-     "cut the pixels of training samples off at black and white, -1 and 1, before they are scored and learnt, as the "
+     "cut the pixels of samples off at black and white, -1 and 1, before they are scored, learnt or measured, as the "
      "authors' code does",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip|worst",

@@ -6,9 +6,11 @@
 
 #include "temperature.h"
 
-/* 0: tau is fixed. That includes tau = 0, which is how a control goes without reward. */
+/* 0: tau is fixed. That includes tau = 0, which is how a control goes without reward. But equal weights would leave
+ * the whole control variate no gradient, so there a control keeps the weights and gives them to random samples. */
 static double target_ess(const orw_config *config, const orw_method *method) {
-    return method->tau == 0 ? 0 : orw_number_of(config, "weight.target_ess");
+    const bool random = method->control_variate >= 1 && method->limit != ORW_LIMIT_LOCAL;
+    return method->tau == 0 && !random ? 0 : orw_number_of(config, "weight.target_ess");
 }
 
 static bool has_targets(const orw_config *config) {
@@ -63,13 +65,30 @@ static double next_alpha(const orw_finetune_state *state) {
     return fmin(fmax(alpha, least * first), most * first);
 }
 
+/* Within each group, among the samples that are not left out. */
+static void shuffle_weights(orw_stream stream, int groups, orw_batch *batch) {
+    for (int i = groups; i < batch->plan.batch; i++) {
+        if (batch->left_out[i]) continue;
+        int other;
+        do other = i - groups * (int)orw_stream_below(&stream, (uint32_t)(i / groups + 1));
+        while (batch->left_out[other]);
+        const float weight = batch->weight[i];
+        batch->weight[i] = batch->weight[other];
+        batch->weight[other] = weight;
+    }
+}
+
 static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
     orw_method *method = &state->method;
     const double share = target_ess(state->setup->place->config, state->setup->method);
     if (share == 0 || !has_papers_weights(method)) return orw_weigh_samples(orw_adapted_method(state), batch);
     if (method->normalise == ORW_NORMALISE_NONE) method->normalise = ORW_NORMALISE_MEAN;
     const int groups = method->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
-    return orw_comm_agree(state->comm, orw_weigh_to_ess(batch, groups, share, &method->tau));
+    ORW_CALL(orw_comm_agree(state->comm, orw_weigh_to_ess(batch, groups, share, &method->tau)));
+    if (state->setup->method->tau != 0) return ORW_OK;
+    shuffle_weights(orw_stream_open(state->setup->seed, ORW_PURPOSE_SHUFFLE, (uint32_t)batch->round, 0), groups, batch);
+    method->tau = 0;
+    return ORW_OK;
 }
 
 orw_status orw_adapt_and_weigh(orw_finetune_state *state) {

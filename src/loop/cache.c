@@ -62,6 +62,7 @@ static char *identity_of(const orw_sample_set *set, orw_cache_entry entry) {
     fprintf(out, "sources = %s\nseed = %" PRIu64 "\nround = %d\nbatch = %d\npiece = %d\nclamp = %d\n",
             sources ? sources : "unknown", setup->seed, set->batch->round, set->batch->plan.batch, set->pace->piece,
             orw_config_bool(place->config, "finetune.clamp"));
+    fprintf(out, "steps = %g\n", orw_number_of(place->config, "finetune.solver_steps"));
     fprintf(out, "policy = %016" PRIx64 "\n",
             orw_digest(set->policy->values, orw_network_size(setup->network) * sizeof(float), 0));
     if (conditions->count)

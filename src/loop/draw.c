@@ -73,6 +73,8 @@ orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *samp
     orw_solver solver;
     if (setup->method->point == ORW_POINT_STEP) return orw_sampler_from_config(setup->place->config, sampler);
     ORW_CALL(orw_solver_from_config(setup->place->config, &solver));
+    const int steps = (int)orw_number_of(setup->place->config, "finetune.solver_steps");
+    if (steps) solver.steps = steps;
     *sampler = orw_sampler_ode(&solver);
     return ORW_OK;
 }

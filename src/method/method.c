@@ -11,9 +11,10 @@ const orw_option orw_method_options[] = {
      "none: raw weights, as in the paper; mean: divide by the batch's mean; prompt: divide by each prompt's mean "
      "(needs two samples per prompt), so that hard prompts count as much as easy ones",
      ORW_STAGE_FINETUNE},
-    {"weight.control_variate", ORW_REAL, "", "0", 0, 1, NULL,
-     "strength of the control variate, which reduces noise and drift for one more forward pass; 0: the paper's loss. w "
-     "|v - u|^2 becomes (w - b) |v - u|^2 + b |v - v_old|^2, with b this share of the mean weight (docs/methods.md)",
+    {"weight.control_variate", ORW_REAL, "", "0", 0, 4, NULL,
+     "strength of the control variate, for one more forward pass: w |v - u|^2 becomes (w - b) |v - u|^2 + b |v - "
+     "v_old|^2, with b this multiple of the mean weight. 0: the paper's loss; 1 removes the drift of self-training, and "
+     "more reverses it (docs/methods.md)",
      ORW_STAGE_FINETUNE},
     {"weight.control_limit", ORW_CHOICE, "", "none", 0, 0, "none|stable|local",
      "limits the control variate's b, without which long runs with alpha > 0 can diverge. stable: at most the smallest "

@@ -112,9 +112,19 @@ static orw_status tell_deciding(const orw_variant *variant, orw_dictionary *abou
     return ORW_OK;
 }
 
+/* `orw sample` draws from a policy as it was evaluated. */
+static orw_status describe_solver(const orw_config *config, orw_dictionary *about) {
+    static const char *const keys[] = {"solver.kind", "solver.steps", "solver.tolerance", "solver.shift"};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
+        if (orw_config_has(config, keys[i]))
+            ORW_CALL(orw_dictionary_set(about, keys[i], "%s", orw_config_raw(config, keys[i])));
+    return ORW_OK;
+}
+
 static orw_status describe_variant(const orw_variant *variant, orw_dictionary *about) {
     ORW_CALL(orw_basis_describe(variant, about));
     ORW_CALL(tell_deciding(variant, about));
+    ORW_CALL(describe_solver(variant->config, about));
     ORW_CALL(orw_dictionary_set(about, "run.name", "%s", variant->name));
     ORW_CALL(orw_dictionary_set(about, "run.setting", "%s", variant->setting));
     for (const orw_option *option = orw_run_options; option->key; option++)
