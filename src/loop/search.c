@@ -119,7 +119,7 @@ orw_status orw_search_add(orw_finetune_state *state, const orw_sample_set *score
         if (batch->left_out[i] || !orw_all_finite(sample, self->archive.size)) continue;
         if (orw_archive_has(&self->archive, sample)) continue;
         ORW_CALL(add(self, sample, reward));
-        self->last_new = state->round + (scored->purpose == ORW_PURPOSE_DRAW);
+        self->last_new = state->round + (scored->purpose == ORW_PURPOSE_DRAW && !self->evaluated);
         ORW_CALL(append_history(self, sample, reward));
     }
     orw_archive_sort(&self->archive);
@@ -134,8 +134,10 @@ static int calls_made(const orw_search *self) {
 
 int orw_search_calls_left(const orw_finetune_state *state) {
     const orw_config *config = state->setup->place->config;
-    const int reserved = (int)fmax(orw_config_int(config, "evaluate.count"),
-                                   orw_evaluation_count(state->setup) + orw_lost_calls(state->setup));
+    const int lost = orw_lost_calls(state->setup);
+    const int reserved = state->search->evaluated ? lost
+                                                  : (int)fmax(orw_config_int(config, "evaluate.count"),
+                                                              orw_evaluation_count(state->setup) + lost);
     const int left = orw_budget_calls(config) - calls_made(state->search) - reserved;
     return left > 0 ? left : 0;
 }
@@ -192,14 +194,28 @@ orw_status orw_search_check_failures(orw_finetune_state *state) {
                      state->setup->place->directory);
 }
 
+/* The last evaluation leaves calls where it draws scored designs, and a budget may be raised by too few for a round and
+ * another evaluation. They go to the final policy's best candidates, which it does not learn from. */
+static orw_status spend_rest(orw_finetune_state *state) {
+    orw_search *self = state->search;
+    self->evaluated = true;
+    for (int before = -1; before < self->archive.count && orw_search_calls_left(state) > 0;) {
+        before = self->archive.count;
+        ORW_CALL(orw_finetune_draw(state));
+        ORW_CALL(orw_finetune_score(state));
+    }
+    return ORW_OK;
+}
+
 orw_status orw_search_finish(orw_finetune_state *state) {
     const orw_search *self = state->search;
     const char *directory = state->setup->place->directory;
     if (!self) return ORW_OK;
+    ORW_CALL(spend_rest(state));
     ORW_CALL(orw_search_write(state, true));
     if (orw_search_calls_left(state) > 0)
-        orw_warn("%s: ends within its budget, because %d rounds drew no new %s", directory, PATIENCE,
-                 self->space.kind->noun);
+        orw_warn("%s: ends with %d calls of its budget left, because the policy draws no new %s", directory,
+                 orw_search_calls_left(state), self->space.kind->noun);
     const int calls = calls_made(self) + orw_lost_calls(state->setup);
     if (self->archive.given) {
         size_t rank = 0;
