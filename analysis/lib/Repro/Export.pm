@@ -6,6 +6,7 @@ package Repro::Export;
 #   runs.tsv                               the runs: name, setting, alpha, seed, complete
 #   runs/RUN/{evaluation,provenance}.tsv   likewise of the base models, runs/base*
 #   runs/RUN/samples.tsv                   the final samples, where they are rows of a table
+#   runs/RUN/best.tsv                      the best three designs of a search
 #   others/RUN.tsv                         text_image: the evaluation on prompts that were never fine-tuned on
 #   base/metrics.tsv                       pre-training
 #   checks.tsv, figures.tsv                the configuration's own, so that they are published with its tables
@@ -17,7 +18,7 @@ use Exporter 'import';
 use File::Copy qw(copy);
 use File::Path qw(make_path remove_tree);
 use List::Util qw(uniq);
-use Repro::Table qw(content_of names_in read_pairs write_file write_table);
+use Repro::Table qw(cells_of content_of names_in number read_pairs write_file write_table);
 our @EXPORT_OK = qw(experiments_in export_experiment call);
 
 use constant RULES => 5;
@@ -57,6 +58,17 @@ sub table_text {
 
 sub export_table { my ($orw, $from, $table, $to) = @_; return write_file("$to/$table.tsv", table_text($orw, $from, $table)) }
 
+# best.csv shows a function that is minimised with its own sign, but all other tables have the reward's.
+sub export_best {
+    my ($from, $about, $to) = @_;
+    my ($count) = $about->{'data.table'} =~ /\A([1-9][0-9]*)/ or return;
+    my ($weight) = ($about->{'run.reward'} // '') =~ /\A\s*([-+.0-9eE]+)\s*\*(?!.*\s\+\s)/;
+    open my $file, '<:raw', $from or die "$from: $!\n";
+    my ($header, @rows) = map { [ cells_of(s/\r?\n\z//r, ',') ] } grep { defined } map { scalar readline $file } 0 .. 3;
+    $_->[$count] = -$_->[$count] for grep { (number($weight) // 1) == -1 && defined number($_->[$count]) } @rows;
+    return write_file($to, map { join("\t", @$_) . "\n" } $header // [], @rows);
+}
+
 # A run that was published is a folder of tables, and complete.
 sub export_run {
     my ($orw, $folder, $to) = @_;
@@ -67,7 +79,8 @@ sub export_run {
     my $about = read_pairs("$to/provenance.tsv");
     my $complete = $published || -f "$folder/policy.h5";
     export_table($orw, $from, 'evaluation', $to) if $complete;
-    unlink "$to/samples.tsv";
+    unlink "$to/samples.tsv", "$to/best.tsv";
+    export_best("$folder/best.csv", $about, "$to/best.tsv") if $complete && defined $about->{'data.table'} && -f "$folder/best.csv";
     export_table($orw, "$folder/samples/final.h5", 'samples', $to) if $complete && defined $about->{'data.table'} && -f "$folder/samples/final.h5";
     return { (map { $_ => $about->{"run.$_"} } qw(alpha seed)), method => $about->{'run.setting'}, complete => $complete ? 'yes' : 'no' };
 }

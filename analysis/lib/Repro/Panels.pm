@@ -183,13 +183,18 @@ sub table {
     return { table => "$name.dat", method => over_seeds(@settings) };
 }
 
+sub rows_of_setting {
+    my ($data, $file, $setting) = @_;
+    return rows_of($data, $file, $setting->{first}, sort map { $_->{name} } values %{ $setting->{by_seed} });
+}
+
 # The final samples of a table's base model, and of the settings that have its columns: (sets, settings). Seeds are pooled.
 sub sets_of_rows {
     my ($data, @settings) = @_;
-    my $base = rows_of($data, $settings[0]{first}, $settings[0]{first}{about}{'run.reference'} // 'base') or return;
+    my $base = rows_of($data, 'samples.tsv', $settings[0]{first}, $settings[0]{first}{about}{'run.reference'} // 'base') or return;
     my (@sets, @kept);
     for my $setting (@settings) {
-        my $set = rows_of($data, $setting->{first}, sort map { $_->{name} } values %{ $setting->{by_seed} });
+        my $set = rows_of_setting($data, 'samples.tsv', $setting);
         next unless $set && join("\t", @{ $set->{names} }) eq join "\t", @{ $base->{names} };
         push @sets, $set;
         push @kept, $setting;
@@ -216,18 +221,19 @@ sub columns {
             styles => join ' ', styles_of(@settings) } };
 }
 
-# The three best final samples of the base model and of each setting.
+# The three best final samples of the base model and of each setting; of a search, the best three that it has scored.
 sub best {
     my ($results, $data, $row, $name, @all) = @_;
     my ($sets, @settings) = sets_of_rows($data, @all) or return;
     my (@lines, %seen);
+    my @searches = (undef, map { scalar rows_of_setting($data, 'best.tsv', $_) } @settings);
     my @columns = most_moved(12, @$sets);
     my @texts = text_columns(@$sets);
     my @labels = ('base model', labels_of(@settings));
     my @own = (@{ $sets->[0]{names} }[ @columns, @texts ], $sets->[0]{class} // ());
     my @names = reverse map { my $word = $_; $word .= '_' while $seen{$word}++; $word } reverse 'setting', 'reward', @own;
     for my $s (0 .. $#$sets) {
-        my @rows = sort { $b->{reward} <=> $a->{reward} } @{ $sets->[$s]{rows} };
+        my @rows = sort { $b->{reward} <=> $a->{reward} } @{ ($searches[$s] // $sets->[$s])->{rows} };
         for my $one (@rows[ 0 .. min(2, $#rows) ]) {
             push @lines, {};
             @{ $lines[-1] }{@names} = ($labels[$s], (map { 0 + sprintf '%.5g', $_ } $one->{reward}, @{ $one->{x} }[@columns]),
@@ -235,7 +241,8 @@ sub best {
         }
     }
     write_table("$data/$name.dat", \@names, @lines);
-    return { table => "$name.dat", method => 'Of the final samples of all seeds.' . chosen_words(12, $sets->[0]) };
+    return { table => "$name.dat", method => ((grep { $_ } @searches) ? 'Of all designs that a search has scored, and of the base model\'s samples.'
+        : 'Of the final samples of all seeds.') . chosen_words(12, $sets->[0]) };
 }
 
 my %KINDS = (curves => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, tradeoff => \&tradeoff, table => \&table, columns => \&columns, best => \&best);

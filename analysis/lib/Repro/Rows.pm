@@ -14,12 +14,12 @@ sub has_rows { return defined $_[0]{about}{'data.table'} }
 # Without its quotes, and the apostrophe that keeps a spreadsheet from taking it for a formula.
 sub plain { return $_[0] =~ s/\A"(.*)"\z/$1 =~ s{""}{"}gr/er =~ s/\A'(?=[-=+@])//r }
 
-# { names, class, rows => [{ x, class, reward }] } of these runs' folders together. Rows without a score are left out.
+# { names, class, rows => [{ x, class, reward }] } of a file in these runs' folders together. Rows without a score are left out.
 sub rows_of {
-    my ($data, $run, @folders) = @_;
+    my ($data, $file, $run, @folders) = @_;
     my ($count) = ($run->{about}{'data.table'} // '') =~ /\A([1-9][0-9]*)/ or return;
     my (@names, @rows, $class);
-    for my $path (grep { -f } map { "$data/runs/$_/samples.tsv" } grep { !m{/} } @folders) {
+    for my $path (grep { -f } map { "$data/runs/$_/$file" } grep { !m{/} } @folders) {
         my ($header, @lines) = map { [ split /\t/, $_, -1 ] } split /\n/, content_of($path);
         my @all = map { plain($_) } @{ $header // [] };
         my $reward = first { $all[$_] =~ /\Areward_*\z/ } reverse $count .. $#all or next;

@@ -8,7 +8,7 @@ use strict;
 use warnings;
 use Encode ();
 use Exporter 'import';
-our @EXPORT_OK = qw(content_of read_table read_with_defaults read_pairs write_file write_table number refuse names_in);
+our @EXPORT_OK = qw(content_of cells_of read_table read_with_defaults read_pairs write_file write_table number refuse names_in);
 
 my $LARGEST = 64 << 20;
 
