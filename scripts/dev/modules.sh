@@ -22,7 +22,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \
             "deviation tensor fold model " \
             "columns data dataset data pretrained store resize data tabular data judge metric terms method pool parallel cost fit prompted fit " \
-            "blend model solver flow score_cache reward budget loop", pairs, " ")
+            "blend model solver flow score_cache reward reward_history reward budget loop", pairs, " ")
         for (i = 1; pairs[i]; i += 2) module_of[pairs[i]] = pairs[i + 1]
     }
     function header(name) { sub(/^.*\//, "", name); sub(/\.h$/, "", name); return name in module_of ? module_of[name] : name }

@@ -7,6 +7,7 @@
 
 #include "frame.h"
 #include "orw/private/ranks.h"
+#include "orw/private/reward_history.h"
 
 /* ---------------------------------------------------------------- rows ------------------------------------------ */
 
@@ -50,6 +51,7 @@ static orw_status add_job(orw_job_table *table, const char *name, const orw_conf
 static orw_status add_run(void *context, const orw_member *run) {
     const planning *self = context;
     orw_job *job = NULL;
+    if (orw_program_wants_rewards(self->program)) ORW_CALL(orw_rewards_check_names(run->variant.config));
     orw_downloads_add(run->variant.config, &self->table->jobs[0]);
     if (!orw_program_stage(self->program, "finetune")) return ORW_OK;
     ORW_CALL(add_job(self->table, run->path, run->variant.config, &job));

@@ -5,6 +5,7 @@
 #include "frame.h"
 #include "orw/home.h"
 #include "orw/private/driver.h"
+#include "orw/private/reward_history.h"
 #include "orw/version.h"
 
 /* What the command line says; much of it stands in the program. */
@@ -41,6 +42,8 @@ static const struct flag {
      "refuse to start unless there is an earlier run in DIR to go on with"},
     {"--allow-change", "", "", AT(program.allow_change),
      "what was interrupted may go on with other settings; the files' provenance says which"},
+    {"--keep-scores", "", "", AT(context.keep_scores),
+     "a reward that has changed still gives the same scores: stored scores and runs stay in use"},
     {"--extend", "", "", AT(program.extend),
      "complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep has\n"
      "                    left, or to more finetune.calls; the shorter ones stay beside them"},
@@ -256,6 +259,8 @@ static int end(orw_program *program, orw_status status) {
     if (program->by_other_code > 1)
         orw_warn("%s: %d of the results there were made by other code", program->output, program->by_other_code);
     orw_program_release(program);
+    orw_context *context = program->config ? orw_context_of(program->config) : NULL;
+    if (context) orw_reward_history_destroy(&context->reward_history);
     orw_dictionary_destroy(&program->about);
     orw_config_destroy(&program->config);
     const int exit_status = orw_comm_end(&program->comm, program->incomplete ? ORW_OK : status);

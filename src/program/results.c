@@ -6,6 +6,7 @@
 
 #include "frame.h"
 #include "orw/private/budget.h"
+#include "orw/private/reward_history.h"
 
 /* ---------------------------------------------------------------- stages ---------------------------------------- */
 
@@ -81,7 +82,7 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
         return orw_error(ORW_ERR_INTERNAL, "%s: %s has no stages '%s'", sub, program->name, stages);
     sub = strchr(sub, '/') ? sub : BASIS_NAME(program->config, sub, stages); /* runs/NAME has its label already */
     if (asprintf(&directory, "%s/%s", program->output, sub) >= 0) place->directory = directory;
-    place->identity = orw_place_identity(config, stages, parents);
+    place->identity = orw_reward_history_identity(config, stages, parents);
     if (place->directory && place->identity) return ORW_OK;
     orw_place_clear(place);
     return orw_error(ORW_ERR_SYSTEM, "no memory for the place of %s", sub);

@@ -3,6 +3,7 @@
 
 #include "frame.h"
 #include "orw/private/ranks.h"
+#include "rewards.h"
 
 /* `row`: the reference's evaluation, where it is this that is made; NULL: a run.
  */
@@ -47,6 +48,7 @@ orw_status orw_run_base(orw_run_frame *frame) {
     const double guidance = orw_config_real(frame->program->config, "solver.guidance");
     if (guidance != 1 && frame->setup.conditions.count == 0 && orw_comm_rank(frame->program->comm) == 0)
         orw_warn("solver.guidance = %g does nothing here: the model takes no conditions", guidance);
+    ORW_CALL(orw_program_verify_rewards(frame->program));
     ORW_CALL(orw_variant_base(frame->program->config, &base));
     return orw_run_look(frame, &base, ORW_FORMAT("runs/%s", base.name), ORW_STAGE_EVALUATE, base.config);
 }
@@ -92,5 +94,7 @@ static orw_status run_swept(void *frame, const orw_variant *variant) {
 }
 
 orw_status orw_run_sweep(void *frame) {
-    return orw_program_sweep(((const orw_run_frame *)frame)->program, run_swept, frame);
+    orw_program *program = ((const orw_run_frame *)frame)->program;
+    ORW_CALL(orw_program_sweep(program, run_swept, frame));
+    return orw_program_finish_rewards(program);
 }

@@ -6,6 +6,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "orw/local.h"
+#include "parts.h"
 #include "worker.h"
 
 const orw_option orw_command_options[] = {
@@ -39,6 +41,20 @@ static orw_status open(orw_reward *self, const orw_reward_host *host, const char
     }
     orw_reward_label_file(files[count - 1], self->label);
     return orw_worker_identify(self, files);
+}
+
+orw_status orw_command_parts(const orw_reward *reward, orw_parts *parts) {
+    const orw_worker *me = reward->state;
+    for (int w = 0; me->words[w]; w++) {
+        const char *word = me->words[w], *value = value_of(word);
+        const bool file = is_a(S_IFREG, value);
+        if (!file || value > word)
+            ORW_CALL(orw_parts_add_text(parts, ORW_FORMAT("word %d", w),
+                                        file ? ORW_FORMAT("%.*s", (int)(value - word), word) : word, word));
+        if (file) ORW_CALL(orw_parts_add_file(parts, ORW_FORMAT("file in word %d", w), value));
+        if (file && orw_is_python_source(value)) ORW_CALL(orw_parts_add_imports(parts, value, true));
+    }
+    return ORW_OK;
 }
 
 /* A folder may hold a module or all of somebody's pictures: what of it counts, its user says. */

@@ -14,13 +14,32 @@
 enum { MOST_FILES = 96, LONGEST_CAPTION = 1024 };
 enum { TRIED = 2 }; /* images at first: one number for all of them is not enough */
 
-static orw_status add_digest(const char *path, char *all, size_t *used) {
-    char digest[ORW_SHA256_TEXT];
+/* A process asks for a file several times, and weights take long to read. */
+orw_status orw_reward_digest_file(const char *path, char digest[ORW_SHA256_TEXT]) {
+    enum { LARGE = 16 << 20 };
+    static struct remembered {
+        uint64_t state;
+        char digest[ORW_SHA256_TEXT];
+    } large[MOST_FILES];
     struct stat about;
     if (stat(path, &about) != 0) return orw_error(ORW_ERR_INPUT, "%s: %s, expected a file", path, strerror(errno));
     if (!S_ISREG(about.st_mode)) return orw_error(ORW_ERR_INPUT, "%s: is no regular file, expected one", path);
-    ORW_CALL(orw_sha256_file(path, digest));
-    memcpy(all + *used, digest, ORW_SHA256_TEXT);
+    if (about.st_size < LARGE) return orw_sha256_file(path, digest);
+    const int64_t facts[] = {(int64_t)about.st_dev, (int64_t)about.st_ino, about.st_size, about.st_ctim.tv_sec,
+                             about.st_ctim.tv_nsec};
+    const uint64_t state = orw_digest(facts, sizeof facts, 0);
+    struct remembered *known = &large[state % MOST_FILES];
+    if (known->state != state) {
+        known->state = 0;
+        ORW_CALL(orw_sha256_file(path, known->digest));
+        known->state = state;
+    }
+    memcpy(digest, known->digest, ORW_SHA256_TEXT);
+    return ORW_OK;
+}
+
+static orw_status add_digest(const char *path, char *all, size_t *used) {
+    ORW_CALL(orw_reward_digest_file(path, all + *used));
     *used += ORW_SHA256_TEXT;
     return ORW_OK;
 }

@@ -11,6 +11,7 @@
 #include "orw/home.h"
 #include "orw/reward_plugin.h"
 #include "outside.h"
+#include "parts.h"
 #include "surroundings.h"
 
 const orw_option orw_plugin_options[] = {{.key = NULL}}; /* no key of its own */
@@ -43,6 +44,10 @@ static orw_status open(orw_reward *self, const orw_reward_host *host, const char
     orw_reward_label_file(me->path, self->label);
     me->trace = orw_trace_of(me->path);
     return orw_reward_digest_files(host, (const char *const[]){me->path, NULL}, self->identity);
+}
+
+orw_status orw_plugin_parts(const orw_reward *reward, orw_parts *parts) {
+    return orw_parts_add_file(parts, "file", ((const plugin *)reward->state)->path);
 }
 
 static orw_status unload(plugin *me, orw_status status) {

@@ -8,9 +8,11 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "imports.h"
 #include "orw/home.h"
 #include "orw/local.h"
 #include "orw/private/context.h"
+#include "parts.h"
 #include "worker.h"
 
 const orw_option orw_python_options[] = {
@@ -24,7 +26,7 @@ static const unsigned char adapter[] = {
 #include "orw_adapter.h"
     0};
 
-enum { MOST_LISTED = 96 };
+enum { MOST_LISTED = 120 };
 _Static_assert(5 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
 
 /* The texts of the words behind the interpreter's. */
@@ -53,6 +55,12 @@ static bool split(const char *argument, arguments *into) {
         file[length - 2] = '\0';
     }
     return named;
+}
+
+void orw_python_file(const char *argument, char path[ORW_REWARD_ARGUMENT]) {
+    arguments own;
+    split(argument, &own);
+    snprintf(path, ORW_REWARD_ARGUMENT, "%s", orw_home_expand(own.file));
 }
 
 /* `reproduce.sh setup` and Debian's package give NumPy to the system's Python, which another one on PATH may hide. */
@@ -85,8 +93,32 @@ static orw_status find_interpreter(orw_worker *me) {
     return orw_worker_take_words(me, key, one_word ? ORW_FORMAT("\"%s\"", line) : line);
 }
 
-static int listed_files(const orw_config *config, int i, char path[ORW_PATH]) {
-    return orw_config_has(config, "reward.files") ? orw_config_words(config, "reward.files", i, path, ORW_PATH) : 0;
+/* The keys of `files`: the reward's file, the modules that it imports and, for a trial, reward.files. The adapter warns
+ * of any other module of the user's. */
+static orw_status list_files(const orw_config *config, const char *argument, bool trial, orw_dictionary *files,
+                             int *sources) {
+    char path[ORW_PATH];
+    orw_python_file(argument, path);
+    ORW_CALL(orw_imports_add(files, path, false));
+    *sources = orw_dictionary_size(files);
+    const bool lists = trial && orw_config_has(config, "reward.files");
+    for (int i = 0; lists && i < orw_config_words(config, "reward.files", 0, path, sizeof path); i++) {
+        orw_config_words(config, "reward.files", i, path, sizeof path);
+        ORW_CALL(orw_dictionary_set(files, path, "%s", path));
+    }
+    return ORW_OK;
+}
+
+/* A process that is started later must not read an edited module. */
+static void take_files(orw_worker *me, const orw_dictionary *files, int listed, int sources, char **words) {
+    arguments *own = me->own;
+    for (int i = 0; i < listed; i++) {
+        const char *path, *name;
+        orw_dictionary_at(files, i, &path, &name);
+        snprintf(own->listed[i], ORW_PATH, "%s", path);
+        if (words) words[i] = own->listed[i];
+        if (i > 0 && i < sources && me->watched < ORW_WORKER_WORDS) orw_worker_watch(me, own->listed[i]);
+    }
 }
 
 /* Returns whether failures are kept quiet: those on made-up samples say little. */
@@ -101,9 +133,12 @@ static bool prepare_trial(orw_worker *me) {
 
 /* INTERPRETER -c START FILE FUNCTION FLAGS LISTED..., as the adapter's main expects. */
 static orw_status open_as(orw_reward *self, const orw_reward_host *host, const char *argument, bool trial) {
-    char first[ORW_PATH];
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
     struct stat about;
-    const int all = trial ? listed_files(host->config, 0, first) : 0, listed = all < MOST_LISTED ? all : MOST_LISTED;
+    int sources;
+    ORW_CALL(orw_dictionary_create(&files));
+    ORW_CALL(list_files(host->config, argument, trial, files, &sources));
+    const int listed = orw_dictionary_size(files) < MOST_LISTED ? orw_dictionary_size(files) : MOST_LISTED;
     ORW_CALL(orw_worker_open(self, host, argument));
     orw_worker *me = self->state;
     const orw_context *context = orw_context_of(host->config);
@@ -130,8 +165,8 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
     char **word = me->words, *more[] = {"-c", own->start, (char *)file, own->function, own->flags};
     while (*word) word++;
     for (size_t w = 0; w < sizeof more / sizeof *more; w++) *word++ = more[w];
-    for (int i = 0; i < listed; i++) listed_files(host->config, i, *word++ = own->listed[i]);
     orw_worker_watch(me, file);
+    take_files(me, files, listed, sources, trial ? word : NULL);
     orw_reward_label_file(named ? own->function : file, self->label);
     return orw_worker_identify(self, (const char *const[]){file, NULL});
 }
@@ -142,6 +177,49 @@ static orw_status open(orw_reward *self, const orw_reward_host *host, const char
 
 static orw_status open_trial(orw_reward *self, const orw_reward_host *host, const char *argument) {
     return open_as(self, host, argument, true);
+}
+
+/* The program, by the folder that it is called in and the file that it leads to: that folder chooses the packages. */
+static orw_status add_interpreter(const orw_worker *me, orw_parts *parts) {
+    const arguments *own = me->own;
+    const char *name = basename(me->program);
+    ORW_LOCAL(orw_free) char *folder = realpath(ORW_FORMAT("%.*s.", (int)(name - me->program), me->program), NULL);
+    ORW_LOCAL(orw_free) char *file = realpath(me->program, NULL);
+    char *text = ORW_FORMAT("%s/%s", folder ? folder : "", file ? basename(file) : name);
+    for (char *const *word = me->words + 1; word[1] != own->start; word++)
+        orw_append(text, ORW_FORMATTED, " %s", *word);
+    return orw_parts_add_text(parts, "python.interpreter", text,
+                              ORW_FORMAT("python.interpreter = %s", interpreter_of(me->host->config)));
+}
+
+/* A pickle's bytes differ from one process to the next, so orw.tune lists what is in it: "# part DIGEST NAME". */
+static orw_status add_pickled(const char *path, orw_parts *parts, int *count) {
+    ORW_LOCAL(orw_free) char *line = NULL;
+    size_t capacity = 0;
+    char digest[ORW_SHA256_TEXT], name[256];
+    orw_status status = ORW_OK;
+    FILE *file = orw_open_plain(path);
+    if (!file) return ORW_ERR_INPUT;
+    const bool pickled = getline(&line, &capacity, file) > 0 && strncmp(line, "\"\"\"Written by orw.tune", 22) == 0;
+    while (pickled && status == ORW_OK && getline(&line, &capacity, file) > 0 &&
+           sscanf(line, "# part %64s %255[^\r\n]", digest, name) == 2) {
+        status = orw_parts_add_text(parts, ORW_FORMAT("pickled %s", name), digest, name);
+        ++*count;
+    }
+    fclose(file);
+    return status;
+}
+
+orw_status orw_python_parts(const orw_reward *reward, orw_parts *parts) {
+    const orw_worker *me = reward->state;
+    const arguments *own = me->own;
+    const char *file = orw_home_expand(own->file);
+    int pickled = 0;
+    ORW_CALL(add_pickled(file, parts, &pickled));
+    if (pickled == 0) ORW_CALL(orw_parts_add_file(parts, "file", file));
+    ORW_CALL(orw_parts_add_text(parts, "function", own->function, ORW_FORMAT("the function %s", own->function)));
+    ORW_CALL(add_interpreter(me, parts));
+    return orw_parts_add_imports(parts, file, false);
 }
 
 static orw_status check(const orw_reward_host *host, const char *argument) {

@@ -1,15 +1,20 @@
 /* rewards.c - the rewards that a configuration names: which there can be, opened, scored, added up. */
 #include <ctype.h>
+#include <errno.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "clip.h"
 #include "even_digit.h"
 #include "expression.h"
+#include "orw/home.h"
 #include "orw/local.h"
 #include "orw/private/context.h"
+#include "orw/private/reward_history.h"
 #include "orw/private/score_cache.h"
+#include "parts.h"
 #include "worker.h"
 
 const orw_option orw_rewards_options[] = {
@@ -34,8 +39,9 @@ static bool has_model(const orw_reward_host *host, const char *role) {
     return false;
 }
 
-/* What the host lacks for a reward, in words; NULL: nothing. */
+/* What the host lacks for a reward, in words; NULL: nothing, or the host is not known. */
 static const char *lacking(const orw_reward_host *host, const orw_reward *kind, char words[128]) {
+    if (!host) return NULL;
     if (kind->channels && (host->channels >= 32 || !(kind->channels & 1U << host->channels)))
         snprintf(words, 128, "images of 1 or 3 channels, found %d", host->channels);
     else if (kind->captions && !host->captions)
@@ -154,6 +160,29 @@ orw_status orw_rewards_check(const orw_reward_host *host, bool tries) {
     return ORW_OK;
 }
 
+/* A program on PATH may be missing here, and yet be there for a job. */
+static orw_status check_file(const char *key, const orw_reward_term *term) {
+    char text[ORW_REWARD_ARGUMENT], *words[ORW_WORKER_WORDS + 1] = {text};
+    snprintf(text, sizeof text, "%s", term->argument);
+    if (strcmp(term->name, "python") == 0) orw_python_file(term->argument, text);
+    if (strcmp(term->name, "command") == 0 && (orw_cut_words(text, words) < 1 || !strchr(*words, '/'))) return ORW_OK;
+    if (!*text || access(orw_home_expand(*words), F_OK) == 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: %s:%s: '%s': %s; expected a file", key, term->name, term->argument,
+                     orw_home_expand(*words), strerror(errno));
+}
+
+orw_status orw_rewards_check_names(const orw_config *config) {
+    for (int list = 0; list < 2; list++) {
+        const char *key = list ? "evaluate.rewards" : "reward";
+        orw_reward_term terms[ORW_MOST_REWARDS];
+        int count;
+        if (!orw_config_has(config, key)) continue;
+        ORW_CALL(check_terms(key, orw_config_text(config, key), list, NULL, terms, &count));
+        for (int i = 0; i < count; i++) ORW_CALL(check_file(key, &terms[i]));
+    }
+    return ORW_OK;
+}
+
 orw_status orw_rewards_take_rows(const char *key, const char *text, bool list) {
     orw_reward_term terms[ORW_MOST_REWARDS];
     const orw_reward *kind;
@@ -246,6 +275,7 @@ static orw_status open_terms(const orw_reward_host *host, const orw_reward_term 
     for (int i = 0; i < count; i++) {
         orw_reward_part *part = &rewards->part[rewards->count];
         ORW_CALL(orw_reward_open(terms[i].name, terms[i].argument, host, &part->reward));
+        orw_reward_history_adopt(host->config, terms[i].argument, part->reward);
         part->weight = terms[i].weight;
         rewards->count++;
         name_column(rewards, what);

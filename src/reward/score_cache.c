@@ -15,6 +15,7 @@
 
 #include "orw/local.h"
 #include "orw/private/context.h"
+#include "orw/private/reward_history.h"
 
 typedef struct {
     uint64_t digest;
@@ -24,7 +25,7 @@ typedef struct {
 struct orw_score_cache {
     char folder[ORW_FORMATTED], file[ORW_FORMATTED];
     size_t size;
-    uint64_t seed; /* of digests: what all rewards depend on */
+    const orw_config *config;
     char arguments[ORW_MOST_REWARDS][ORW_REWARD_ARGUMENT];
     void *tree;
     void *lost;            /* a tree whose entries have counts in place of scores */
@@ -40,14 +41,13 @@ static uint64_t add_text(uint64_t digest, const char *text) {
 orw_status orw_score_cache_create(const char *folder, const orw_config *config, size_t size,
                                   const char *const arguments[ORW_MOST_REWARDS], orw_score_cache **cache) {
     ORW_LOCAL(orw_free) orw_score_cache *self = calloc(1, sizeof *self);
-    const orw_context *context = orw_context_of(config);
     uint64_t name;
     if (!self || getentropy(&name, sizeof name) != 0)
         return orw_error(ORW_ERR_SYSTEM, "%s: cannot keep scores: %s", folder, strerror(errno));
     orw_format(self->folder, "%s", folder);
     orw_format(self->file, "%s/%016" PRIx64 ".tsv", folder, name);
     self->size = size;
-    self->seed = add_text(add_text(0, orw_config_raw(config, "python.interpreter")), context ? context->columns : NULL);
+    self->config = config;
     for (int p = 0; p < ORW_MOST_REWARDS; p++)
         snprintf(self->arguments[p], sizeof *self->arguments, "%s", arguments[p]);
     *cache = self;
@@ -69,7 +69,7 @@ orw_score_cache *orw_score_cache_of(const orw_config *config) {
 }
 
 uint64_t orw_score_cache_key(const orw_score_cache *cache, const orw_reward *reward, const char *argument) {
-    return add_text(add_text(add_text(cache->seed, reward->name), reward->identity), argument);
+    return orw_reward_history_key(cache->config, reward, argument);
 }
 
 uint64_t orw_score_cache_part_key(const orw_score_cache *cache, const orw_rewards *rewards, int part) {

@@ -35,12 +35,14 @@ static inline void orw_score_list_clear(orw_score_list *list) {
 }
 
 typedef struct orw_context {
-    orw_mode mode;                   /* set by orw_program_set_mode */
-    const orw_config *common;        /* the configuration without the keys that groups set */
-    struct orw_job_table *table;     /* receives what inspecting and estimating find; may be NULL */
-    struct orw_estimator *estimator; /* in ORW_MODE_ESTIMATE */
-    orw_trial trial;                 /* these two are set by orw_space_prepare_rewards */
-    char *columns;                   /* the text of the samples' orw_columns; NULL: they have none */
+    orw_mode mode;                             /* set by orw_program_set_mode */
+    const orw_config *common;                  /* the configuration without the keys that groups set */
+    struct orw_job_table *table;               /* receives what inspecting and estimating find; may be NULL */
+    struct orw_estimator *estimator;           /* in ORW_MODE_ESTIMATE */
+    orw_trial trial;                           /* these two are set by orw_space_prepare_rewards */
+    char *columns;                             /* the text of the samples' orw_columns; NULL: they have none */
+    struct orw_reward_history *reward_history; /* set by orw_program_check_rewards */
+    bool keep_scores;                          /* --keep-scores */
     /* For a budget of reward calls (src/program/scores.c). */
     struct orw_score_cache *score_cache; /* NULL: there is no budget */
     orw_score_list given;                /* distinct samples that came with scores; set when the data are loaded */

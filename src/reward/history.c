@@ -1,0 +1,282 @@
+/* history.c - matches the rewards of a configuration with the versions that its folder has seen. */
+#include "orw/private/reward_history.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "orw/local.h"
+#include "orw/private/context.h"
+#include "versions.h"
+
+struct orw_reward_history {
+    char folder[ORW_PATH], reference[ORW_PATH], file[ORW_FORMATTED];
+    orw_versions seen;
+    int stored; /* so many of the first are in the file */
+    int count;
+    orw_reward_term terms[2 * ORW_MOST_REWARDS];
+    orw_versions found;   /* of each term, as it is now */
+    orw_versions matched; /* and as it is stored */
+    char new_parts[ORW_FORMATTED], restored_parts[ORW_FORMATTED], kept_parts[ORW_FORMATTED];
+    /* "FIELD KIND:ARGUMENT" -> the term's identity, label or key; "KEY=VALUE" -> the stored spelling of that value. */
+    orw_dictionary *outcome;
+};
+
+static const char *const spelt_keys[] = {"reward", "evaluate.rewards", "reward.files", "python.interpreter"};
+enum { SPELT_KEYS = sizeof spelt_keys / sizeof *spelt_keys };
+
+orw_status orw_reward_history_create(const char *folder, const char *reference, orw_reward_history **history) {
+    orw_reward_history *self = *history = calloc(1, sizeof *self);
+    if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward's history");
+    snprintf(self->folder, sizeof self->folder, "%s", folder);
+    snprintf(self->reference, sizeof self->reference, "%s", reference);
+    orw_format(self->file, "%s/rewards.txt", folder);
+    const orw_status status = orw_dictionary_create(&self->outcome);
+    if (status != ORW_OK) orw_reward_history_destroy(history);
+    return status;
+}
+
+void orw_reward_history_destroy(orw_reward_history **history) {
+    orw_reward_history *self = *history;
+    if (!self) return;
+    orw_versions_clear(&self->seen);
+    orw_versions_clear(&self->found);
+    orw_versions_clear(&self->matched);
+    orw_dictionary_destroy(&self->outcome);
+    free(self);
+    *history = NULL;
+}
+
+/* ---------------------------------------------------------------- looking up ------------------------------------ */
+
+static bool agree(const orw_dictionary *one, const orw_dictionary *other, const char *key) {
+    const char *a = orw_dictionary_get(one, key), *b = orw_dictionary_get(other, key);
+    return a && b ? strcmp(a, b) == 0 : a == b;
+}
+
+static bool is_same(const orw_dictionary *one, const orw_dictionary *other) {
+    return agree(one, other, "kind") && !orw_parts_differ(one, other, NULL);
+}
+
+static int use_of(const orw_dictionary *version) {
+    const char *use = orw_dictionary_get(version, "use");
+    return use ? orw_choice_of(ORW_USES, use, strlen(use)) : -1;
+}
+
+static const orw_dictionary *latest_like(const orw_versions *versions, const orw_dictionary *now) {
+    for (int i = versions->count - 1; i >= 0; i--)
+        if (is_same(versions->all[i], now)) return versions->all[i];
+    return NULL;
+}
+
+/* The latest version in the same position that has come as far as `least`. */
+static const orw_dictionary *latest_in_place(const orw_versions *versions, const orw_dictionary *now, int least) {
+    for (int i = versions->count - 1; i >= 0; i--)
+        if (agree(versions->all[i], now, "reward") && use_of(versions->all[i]) >= least) return versions->all[i];
+    return NULL;
+}
+
+/* The latest one in the same position that is none of today's: the terms of a sum may have moved. */
+static const orw_dictionary *predecessor(const orw_reward_history *self, const orw_dictionary *now) {
+    for (int i = self->seen.count - 1; i >= 0; i--) {
+        const orw_dictionary *version = self->seen.all[i];
+        if (agree(version, now, "reward") && use_of(version) >= ORW_REWARD_TRIED && !latest_like(&self->found, version))
+            return version;
+    }
+    return NULL;
+}
+
+/* ---------------------------------------------------------------- matching -------------------------------------- */
+
+static orw_status take_over(orw_dictionary *version, const orw_dictionary *from) {
+    static const char *const keys[] = {"argument", "identity",           "label", "reward.files",
+                                       "scores",   "python.interpreter", "kept",  "use"};
+    for (size_t k = 0; k < sizeof keys / sizeof *keys; k++)
+        if (orw_dictionary_get(from, keys[k]))
+            ORW_CALL(orw_dictionary_set(version, keys[k], "%s", orw_dictionary_get(from, keys[k])));
+    return ORW_OK;
+}
+
+static orw_status keep_scores(orw_reward_history *self, orw_dictionary *version, const orw_dictionary *before) {
+    const char *earlier = orw_dictionary_get(before, "kept");
+    char *kept = ORW_FORMAT("%s", earlier ? earlier : "");
+    orw_parts_differ(before, version, kept);
+    orw_parts_differ(before, version, self->kept_parts);
+    ORW_CALL(take_over(version, before));
+    return orw_dictionary_set(version, "kept", "%s", kept);
+}
+
+/* The identity that opening gives does not cover modules, so another version may have it already. */
+static orw_status make_distinct(const orw_reward_history *self, const orw_config *config, orw_dictionary *version) {
+    for (int i = 0; i < self->seen.count; i++) {
+        const orw_dictionary *other = self->seen.all[i];
+        if (!agree(other, version, "identity") || !agree(other, version, "argument") ||
+            !agree(other, version, "python.interpreter"))
+            continue;
+        char digest[ORW_SHA256_TEXT] = "";
+        for (int k = 0; k < orw_dictionary_size(version); k++) {
+            const char *key, *value;
+            orw_dictionary_at(version, k, &key, &value);
+            const char *line = ORW_FORMAT("%s %s %s", digest, key, value);
+            ORW_CALL(orw_sha256_bytes(line, strlen(line), digest));
+        }
+        ORW_CALL(orw_dictionary_set(version, "identity", "%.32s", digest));
+        return orw_version_complete(version, config, orw_context_of(config)->columns);
+    }
+    return ORW_OK;
+}
+
+static orw_status match_version(orw_reward_history *self, const orw_config *config, bool keep,
+                                orw_dictionary *version) {
+    const orw_dictionary *same = latest_like(&self->seen, version), *before = predecessor(self, version);
+    const bool settled = use_of(same) == ORW_REWARD_FINISHED || orw_dictionary_get(same, "kept");
+    if (keep && before && !settled) return keep_scores(self, version, before);
+    if (before && before == latest_in_place(&self->seen, version, ORW_REWARD_TRIED))
+        orw_parts_differ(before, version,
+                         settled || use_of(same) >= ORW_REWARD_TRIED ? self->restored_parts : self->new_parts);
+    return same ? take_over(version, same) : make_distinct(self, config, version);
+}
+
+static orw_status find_version(orw_reward_history *self, const orw_config *config, int t) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *version = NULL;
+    ORW_CALL(orw_dictionary_create(&version));
+    ORW_CALL(orw_dictionary_set(version, "reward", "%s %d", self->reference, t + 1));
+    ORW_CALL(orw_parts_list(config, &self->terms[t], version));
+    ORW_CALL(orw_version_complete(version, config, orw_context_of(config)->columns));
+    return orw_versions_add(&self->found, version);
+}
+
+/* ---------------------------------------------------------------- the outcome ----------------------------------- */
+
+#define FIELD(field, kind, argument) ORW_FORMAT("%s %s:%s", field, kind, argument)
+#define SPELLING(config, key)        ORW_FORMAT("%s=%s", key, orw_config_raw(config, key))
+
+/* The key's value with the stored arguments of the terms from `first` to before `end`. */
+static orw_status respell(orw_reward_history *self, const orw_config *config, const char *key, int first, int end) {
+    const char *rest = orw_config_raw(config, key);
+    char text[ORW_FORMATTED] = "";
+    for (int t = first; t < end; t++) {
+        const char *kind = strstr(rest, ORW_FORMAT("%s:", self->terms[t].name));
+        const char *at = kind ? strstr(kind + strlen(self->terms[t].name), self->terms[t].argument) : NULL;
+        if (!at) break;
+        orw_append(text, sizeof text, "%.*s%s", (int)(at - rest), rest,
+                   orw_dictionary_get(self->matched.all[t], "argument"));
+        rest = at + strlen(self->terms[t].argument);
+    }
+    return orw_dictionary_set(self->outcome, SPELLING(config, key), "%s%s", text, rest);
+}
+
+static orw_status add_outcome(orw_reward_history *self, const orw_config *config, int t) {
+    const orw_dictionary *version = self->matched.all[t];
+    const char *kind = self->terms[t].name, *argument = self->terms[t].argument;
+    ORW_CALL(orw_dictionary_set(self->outcome, FIELD("identity", kind, argument), "%s",
+                                orw_dictionary_get(version, "identity")));
+    ORW_CALL(
+        orw_dictionary_set(self->outcome, FIELD("label", kind, argument), "%s", orw_dictionary_get(version, "label")));
+    ORW_CALL(
+        orw_dictionary_set(self->outcome, FIELD("key", kind, argument), "%016" PRIx64,
+                           orw_version_key(orw_dictionary_get(version, "scores"), orw_context_of(config)->columns)));
+    for (int k = 2; k < SPELT_KEYS; k++) { /* all terms share these keys: the first one spells them */
+        const char *stored = orw_dictionary_get(version, spelt_keys[k]), *key = SPELLING(config, spelt_keys[k]);
+        if (stored && !orw_dictionary_get(self->outcome, key))
+            ORW_CALL(orw_dictionary_set(self->outcome, key, "%s", stored));
+    }
+    const char *kept = orw_dictionary_get(version, "kept"), *others = orw_reward_history_kept(self);
+    if (!kept) return ORW_OK;
+    return orw_dictionary_set(self->outcome, "kept", "%s", others ? ORW_FORMAT("%s, %s", others, kept) : kept);
+}
+
+orw_status orw_reward_history_match(orw_reward_history *self, const orw_reward_host *host, bool keep) {
+    const orw_config *config = host->config;
+    int count, trained;
+    ORW_CALL(orw_own_terms(config, self->terms, &count, &trained));
+    if (count == 0) return ORW_OK;
+    for (int t = 0; t < count; t++)
+        ORW_CALL(orw_blame(t < trained ? "reward" : "evaluate.rewards", find_version(self, config, t)));
+    ORW_CALL(orw_versions_read(self->file, &self->seen));
+    self->stored = self->seen.count;
+    if (!latest_in_place(&self->seen, self->found.all[0], ORW_REWARD_OPENED))
+        ORW_CALL(orw_versions_infer(self->folder, self->reference, config, &self->seen));
+    for (int t = 0; t < count; t++) {
+        ORW_CALL(orw_versions_add(&self->matched, self->found.all[t]));
+        ORW_CALL(match_version(self, config, keep, self->matched.all[t]));
+        ORW_CALL(add_outcome(self, config, t));
+    }
+    self->count = count;
+    ORW_CALL(respell(self, config, "reward", 0, trained));
+    return respell(self, config, "evaluate.rewards", trained, count);
+}
+
+orw_reward_changes orw_reward_history_changes(const orw_reward_history *history) {
+    return (orw_reward_changes){history->new_parts, history->restored_parts, history->kept_parts};
+}
+
+orw_dictionary *orw_reward_history_outcome(const orw_reward_history *history) {
+    return history->outcome;
+}
+
+const char *orw_reward_history_kept(const orw_reward_history *history) {
+    return orw_dictionary_get(history->outcome, "kept");
+}
+
+orw_status orw_reward_history_record(orw_reward_history *self, orw_reward_use use) {
+    static const char *const uses[] = {"opened", "tried", "finished"};
+    for (int t = 0; t < self->count; t++) {
+        orw_dictionary *version = self->matched.all[t];
+        if (use_of(version) < (int)use) ORW_CALL(orw_dictionary_set(version, "use", "%s", uses[use]));
+        const orw_dictionary *last = latest_in_place(&self->seen, version, ORW_REWARD_OPENED);
+        if (!last || !is_same(last, version) || !agree(last, version, "scores") || !agree(last, version, "use"))
+            ORW_CALL(orw_versions_add(&self->seen, version));
+    }
+    for (; self->stored < self->seen.count; self->stored++)
+        ORW_CALL(orw_versions_append(self->file, self->seen.all[self->stored]));
+    return ORW_OK;
+}
+
+orw_status orw_reward_history_verify(const orw_reward_history *self, const orw_config *config) {
+    char parts[ORW_FORMATTED] = "";
+    for (int t = 0; t < self->count; t++) {
+        ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *now = NULL;
+        ORW_CALL(orw_dictionary_create(&now));
+        ORW_CALL(orw_parts_list(config, &self->terms[t], now));
+        orw_parts_differ(self->found.all[t], now, parts);
+    }
+    if (!*parts) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "reward: %s was written after its content was noted, by which results are known: call again; what "
+                     "a reward writes itself must not be among its files",
+                     parts);
+}
+
+/* ---------------------------------------------------------------- using the outcome ----------------------------- */
+
+static const orw_dictionary *outcome_of(const orw_config *config) {
+    const orw_context *context = config ? orw_context_of(config) : NULL;
+    return context && context->reward_history ? context->reward_history->outcome : NULL;
+}
+
+void orw_reward_history_adopt(const orw_config *config, const char *argument, orw_reward *reward) {
+    const char *identity = orw_dictionary_get(outcome_of(config), FIELD("identity", reward->name, argument));
+    const char *label = orw_dictionary_get(outcome_of(config), FIELD("label", reward->name, argument));
+    if (identity) snprintf(reward->identity, sizeof reward->identity, "%s", identity);
+    if (label) snprintf(reward->label, sizeof reward->label, "%s", label);
+}
+
+uint64_t orw_reward_history_key(const orw_config *config, const orw_reward *reward, const char *argument) {
+    const char *scores = orw_dictionary_get(outcome_of(config), FIELD("key", reward->name, argument));
+    const char *spelt = ORW_FORMAT("%s %s %s", reward->name, reward->identity, argument);
+    return scores ? strtoull(scores, NULL, 16) : orw_digest(spelt, strlen(spelt), 0);
+}
+
+char *orw_reward_history_identity(const orw_config *config, const char *stages, const char *parents) {
+    ORW_LOCAL(orw_config_destroy) orw_config *stored = NULL;
+    if (!orw_dictionary_size(outcome_of(config))) return orw_place_identity(config, stages, parents);
+    if (orw_config_derive(config, (const char *const[]){NULL}, &stored) != ORW_OK) return NULL;
+    for (int k = 0; k < SPELT_KEYS; k++) {
+        const char *key = spelt_keys[k], *value = orw_dictionary_get(outcome_of(config), SPELLING(config, key));
+        if (value && strcmp(value, orw_config_raw(config, key)) != 0 &&
+            orw_config_set(stored, ORW_FORMAT("%s=%s", key, value)) != ORW_OK)
+            return NULL;
+    }
+    return orw_place_identity(stored, stages, parents);
+}

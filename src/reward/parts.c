@@ -1,0 +1,132 @@
+/* parts.c - lists the parts of a reward, and compares two such lists. */
+#include "parts.h"
+
+#include <inttypes.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "imports.h"
+#include "orw/local.h"
+#include "orw/private/score_cache.h"
+#include "outside.h"
+
+enum { DIGEST = 16 }; /* characters */
+
+static orw_status add_part(orw_parts *parts, const char *role, const char *digest, const char *name) {
+    char *key = ORW_FORMAT(ORW_PART "%s", role);
+    while (orw_dictionary_get(parts->version, key) && strlen(key) + 1 < ORW_FORMATTED) strcat(key, "'");
+    for (char *c = key; *c; c++)
+        if (*c == '\t' || *c == '\n') *c = ' ';
+    return orw_dictionary_set(parts->version, key, "%.*s %.*s", DIGEST, digest, (int)strcspn(name, "\n"), name);
+}
+
+orw_status orw_parts_add_text(orw_parts *parts, const char *role, const char *text, const char *name) {
+    return add_part(parts, role, ORW_FORMAT("%016" PRIx64, orw_digest(text, strlen(text), 0)), name);
+}
+
+static orw_status add_content(orw_parts *parts, const char *role, const char *path, const char *name) {
+    char digest[ORW_SHA256_TEXT];
+    ORW_CALL(orw_reward_digest_file(path, digest));
+    return add_part(parts, role, digest, name);
+}
+
+orw_status orw_parts_add_file(orw_parts *parts, const char *role, const char *path) {
+    return add_content(parts, role, path, path);
+}
+
+orw_status orw_parts_add_imports(orw_parts *parts, const char *path, bool script) {
+    const int first = orw_dictionary_size(parts->files) + 1;
+    ORW_CALL(orw_imports_add(parts->files, path, script));
+    for (int i = first; i < orw_dictionary_size(parts->files); i++) {
+        const char *file, *name;
+        orw_dictionary_at(parts->files, i, &file, &name);
+        ORW_CALL(add_content(parts, ORW_FORMAT("module %s", name), file, name));
+    }
+    return ORW_OK;
+}
+
+bool orw_is_python_source(const char *path) {
+    char line[256] = "";
+    const char *ending = strrchr(path, '.');
+    if (ending && strcmp(ending, ".py") == 0) return true;
+    FILE *file = fopen(path, "re");
+    const bool script = file && fgets(line, sizeof line, file) && strncmp(line, "#!", 2) == 0 && strstr(line, "python");
+    if (file) fclose(file);
+    return script;
+}
+
+/* To list a module that is a part already changes nothing. */
+static orw_status add_listed(orw_parts *parts, const orw_config *config) {
+    char path[ORW_PATH];
+    const int count = orw_config_words(config, "reward.files", 0, path, sizeof path);
+    for (int i = 0; i < count; i++) {
+        orw_config_words(config, "reward.files", i, path, sizeof path);
+        ORW_LOCAL(orw_free) char *real = realpath(path, NULL);
+        if (real && orw_dictionary_get(parts->files, real)) continue;
+        ORW_CALL(orw_parts_add_file(parts, ORW_FORMAT("file %s", basename(path)), path));
+        if (orw_is_python_source(path)) ORW_CALL(orw_parts_add_imports(parts, path, false));
+    }
+    return ORW_OK;
+}
+
+/* Where scores are stored, they hold under any time limit. Elsewhere a limit that costs samples decides the result. */
+static orw_status add_time_limit(orw_parts *parts, const orw_config *config) {
+    if (orw_score_cache_of(config) || !orw_on_nan_is(config, "worst")) return ORW_OK;
+    return orw_parts_add_text(parts, "reward.timeout", orw_config_raw(config, "reward.timeout"), "reward.timeout");
+}
+
+orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term, orw_dictionary *version) {
+    const orw_reward_host host = {.config = config};
+    ORW_LOCAL(orw_reward_destroy) orw_reward *reward = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
+    ORW_CALL(orw_reward_open(term->name, term->argument, &host, &reward));
+    ORW_CALL(orw_dictionary_create(&files));
+    ORW_CALL(orw_dictionary_set(version, "kind", "%s", term->name));
+    ORW_CALL(orw_dictionary_set(version, "argument", "%s", term->argument));
+    ORW_CALL(orw_dictionary_set(version, "identity", "%s", reward->identity));
+    ORW_CALL(orw_dictionary_set(version, "label", "%s", reward->label));
+    orw_parts parts = {version, files};
+    if (strcmp(term->name, "plugin") == 0) {
+        ORW_CALL(orw_plugin_parts(reward, &parts));
+    } else {
+        ORW_CALL((strcmp(term->name, "python") == 0 ? orw_python_parts : orw_command_parts)(reward, &parts));
+        ORW_CALL(add_time_limit(&parts, config));
+    }
+    return add_listed(&parts, config);
+}
+
+/* ---------------------------------------------------------------- comparing ------------------------------------- */
+
+static const char *name_of(const char *value) {
+    const char *blank = strchr(value, ' ');
+    return blank ? blank + 1 : value;
+}
+
+/* The same words for an interpreter may lead to another path on another node, or after a project has moved. */
+static bool is_same(const char *key, const char *one, const char *other) {
+    if (strcmp(key, ORW_PART "python.interpreter") == 0 && strcmp(name_of(one), name_of(other)) == 0) return true;
+    return strncmp(one, other, DIGEST) == 0;
+}
+
+/* The parts of `one` that `other` lacks or, unless they are `gone`, has with another digest. */
+static bool name_differences(const orw_dictionary *one, const orw_dictionary *other, bool gone, char *text) {
+    bool differ = false;
+    for (int i = 0; i < orw_dictionary_size(one); i++) {
+        const char *key, *value;
+        orw_dictionary_at(one, i, &key, &value);
+        const char *there = orw_dictionary_get(other, key);
+        if (strncmp(key, ORW_PART, strlen(ORW_PART)) != 0 || (there && (gone || is_same(key, value, there)))) continue;
+        differ = true;
+        if (text)
+            orw_append(text, ORW_FORMATTED, "%s%s%s", *text ? ", " : "", name_of(value),
+                       there  ? ""
+                       : gone ? " (removed)"
+                              : " (added)");
+    }
+    return differ;
+}
+
+bool orw_parts_differ(const orw_dictionary *before, const orw_dictionary *now, char *text) {
+    const bool changed = name_differences(now, before, false, text);
+    return name_differences(before, now, true, text) || changed;
+}

@@ -1,0 +1,127 @@
+/* versions.c - versions of rewards, and rewards.txt. That file has a paragraph of lines "KEY TAB VALUE" for each
+ * version, from `reward` to `use`. Paragraphs are only appended, since jobs may share the folder; the latest one
+ * counts. */
+#include "versions.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <inttypes.h>
+#include <jansson.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "orw/local.h"
+
+void orw_versions_clear(orw_versions *versions) {
+    for (int i = 0; i < versions->count; i++) orw_dictionary_destroy(&versions->all[i]);
+    free(versions->all);
+    *versions = (orw_versions){0};
+}
+
+orw_status orw_versions_add(orw_versions *versions, const orw_dictionary *version) {
+    orw_dictionary **all = reallocarray(versions->all, (size_t)versions->count + 1, sizeof *all);
+    if (!all) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward's versions");
+    versions->all = all;
+    ORW_CALL(orw_dictionary_create(&all[versions->count]));
+    return orw_dictionary_add(all[versions->count++], version);
+}
+
+orw_status orw_own_terms(const orw_config *config, orw_reward_term terms[2 * ORW_MOST_REWARDS], int *count,
+                         int *trained) {
+    *count = 0;
+    for (int list = 0; list < 2; list++) {
+        const char *key = list ? "evaluate.rewards" : "reward";
+        orw_reward_term all[ORW_MOST_REWARDS];
+        int found;
+        *trained = *count;
+        ORW_CALL(orw_reward_cut(key, orw_config_text(config, key), list, all, &found));
+        for (int i = 0; i < found; i++)
+            if (orw_is_choice("python|command|plugin", all[i].name)) terms[(*count)++] = all[i];
+    }
+    return ORW_OK;
+}
+
+/* ---------------------------------------------------------------- the key of scores ----------------------------- */
+
+static uint64_t add_text(uint64_t digest, const char *text) {
+    return text ? orw_digest(text, strlen(text), digest) : digest;
+}
+
+/* What gives a design's numbers their meaning: the columns' names and categories, but no bounds or statistics. */
+static uint64_t digest_meaning(const char *columns) {
+    json_auto_t *json = columns ? json_loads(columns, 0, NULL) : NULL;
+    const json_t *names = json_object_get(json, "names"), *types = json_object_get(json, "types");
+    uint64_t digest = 0;
+    for (size_t c = 0; c < json_array_size(names); c++) {
+        const json_t *labels = json_object_get(json_array_get(types, c), "labels");
+        digest = add_text(digest, json_string_value(json_array_get(names, c)));
+        for (size_t k = 0; k < json_array_size(labels); k++)
+            digest = add_text(digest, json_string_value(json_array_get(labels, k)));
+    }
+    return digest;
+}
+
+uint64_t orw_version_key(const char *scores, const char *columns) {
+    return strtoull(scores, NULL, 16) ^ digest_meaning(columns);
+}
+
+/* On its first table, a version has the key that release 0.4.0 gave it. */
+orw_status orw_version_complete(orw_dictionary *version, const orw_config *config, const char *columns) {
+    const char *kind = orw_dictionary_get(version, "kind"), *interpreter = orw_config_raw(config, "python.interpreter");
+    uint64_t key = add_text(add_text(add_text(0, interpreter), columns), kind);
+    key = add_text(add_text(key, orw_dictionary_get(version, "identity")), orw_dictionary_get(version, "argument"));
+    if (strcmp(kind, "python") == 0) ORW_CALL(orw_dictionary_set(version, "python.interpreter", "%s", interpreter));
+    ORW_CALL(orw_dictionary_set(version, "reward.files", "%s", orw_config_raw(config, "reward.files")));
+    return orw_dictionary_set(version, "scores", "%016" PRIx64, key ^ digest_meaning(columns));
+}
+
+/* ---------------------------------------------------------------- the file -------------------------------------- */
+
+static bool is_whole(const orw_dictionary *version) {
+    static const char *const keys[] = {"reward", "kind", "argument", "identity", "reward.files", "scores"};
+    for (size_t k = 0; k < sizeof keys / sizeof *keys; k++)
+        if (!orw_dictionary_get(version, keys[k])) return false;
+    return orw_is_choice(ORW_USES, orw_dictionary_get(version, "use"));
+}
+
+orw_status orw_versions_read(const char *path, orw_versions *versions) {
+    ORW_LOCAL(orw_free) void *bytes = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *version = NULL;
+    size_t count = 0;
+    if (access(path, F_OK) != 0 && (errno == ENOENT || errno == ENOTDIR)) return ORW_OK;
+    ORW_CALL(orw_read_file(path, &bytes, &count));
+    ORW_CALL(orw_dictionary_create(&version));
+    ORW_LOCAL(orw_free) char *text = strndup(count ? bytes : "", count);
+    if (!text) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to read it", path);
+    for (char *rest = text, *value; (value = strsep(&rest, "\n"));) {
+        const char *key = strsep(&value, "\t");
+        if (!value || strcmp(key, "reward") == 0) orw_dictionary_clear(version);
+        if (value) ORW_CALL(orw_dictionary_set(version, key, "%s", value));
+        if (value && strcmp(key, "use") == 0 && is_whole(version)) ORW_CALL(orw_versions_add(versions, version));
+    }
+    return ORW_OK;
+}
+
+/* The first newline also ends a line that a kill has torn. */
+static void print_version(FILE *out, const orw_dictionary *version) {
+    fprintf(out, "\nreward\t%s\n", orw_dictionary_get(version, "reward"));
+    for (int i = 0; i < orw_dictionary_size(version); i++) {
+        const char *key, *value;
+        orw_dictionary_at(version, i, &key, &value);
+        if (!orw_is_choice("reward|use", key)) fprintf(out, "%s\t%s\n", key, value);
+    }
+    fprintf(out, "use\t%s\n", orw_dictionary_get(version, "use"));
+}
+
+orw_status orw_versions_append(const char *path, const orw_dictionary *version) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    if (out) print_version(out, version);
+    if (!out || fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to write it", path);
+    const int file = open(path, O_WRONLY | O_APPEND | O_CREAT | O_CLOEXEC, 0666);
+    const bool written = file >= 0 && write(file, text, size) == (ssize_t)size && fsync(file) == 0;
+    if (file >= 0 && close(file) == 0 && written) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "%s: cannot be written: %s", path, strerror(errno));
+}

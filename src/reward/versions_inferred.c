@@ -1,0 +1,119 @@
+/* versions_inferred.c - results of release 0.4.0 have no rewards.txt. The base model's evaluation says how its rewards
+ * were spelt, and has a digest of their files. If these still have that digest, their parts are those of today. */
+#include <stdlib.h>
+#include <string.h>
+#include <sys/stat.h>
+
+#include "imports.h"
+#include "orw/latent.h"
+#include "orw/local.h"
+#include "orw/private/context.h"
+#include "orw/private/score_cache.h"
+#include "orw/tabular.h"
+#include "versions.h"
+
+/* Appends the rest of the line behind `start` to text[ORW_FORMATTED], or else `preset`. */
+static const char *append_value(char *text, const char *lines, const char *start, const char *preset) {
+    const char *found = lines ? strstr(lines, start) : NULL, *value = found ? found + strlen(start) : preset;
+    orw_append(text, ORW_FORMATTED, "%.*s", (int)strcspn(value, "\n"), value);
+    return text;
+}
+
+#define ASSIGNMENT(key, lines, start, preset) append_value(ORW_FORMAT(key "="), lines, start, preset)
+
+static orw_status derive_stored(const orw_config *config, const char *identity, const char *configuration,
+                                orw_config **stored) {
+    const char *section = configuration ? strstr(configuration, "\n[reward]\n") : NULL;
+    const char *const keys[] = {
+        ASSIGNMENT("reward", identity, "\nreward = ", ""),
+        ASSIGNMENT("evaluate.rewards", identity, "\nevaluate.rewards = ", ""),
+        ASSIGNMENT("reward.files", identity, "\nreward.files = ", ""),
+        ASSIGNMENT("python.interpreter", identity, "\npython.interpreter = ", orw_python_options[0].preset),
+        ASSIGNMENT("reward.timeout", section, "\ntimeout = ", orw_command_options[0].preset),
+        NULL};
+    return orw_config_derive(config, keys, stored);
+}
+
+/* One of the files has changed, and the digest does not say which. */
+static orw_status forget_files(orw_dictionary *version) {
+    for (int i = 0; i < orw_dictionary_size(version); i++) {
+        const char *key, *value;
+        orw_dictionary_at(version, i, &key, &value);
+        if (strncmp(key, ORW_PART "file", strlen(ORW_PART "file")) == 0)
+            ORW_CALL(orw_dictionary_set(version, key, "%s", ORW_FORMAT("unknown%s", strchr(value, ' '))));
+    }
+    return ORW_OK;
+}
+
+static orw_status infer_version(const orw_config *stored, const orw_reward_term *term, const char *identity,
+                                const char *columns, orw_dictionary *version) {
+    if (orw_parts_list(stored, term, version) != ORW_OK) orw_dictionary_clear(version); /* its files may have moved */
+    const char *today = orw_dictionary_get(version, "identity");
+    if (today && strcmp(today, identity) != 0) ORW_CALL(forget_files(version));
+    ORW_CALL(orw_dictionary_set(version, "kind", "%s", term->name));
+    ORW_CALL(orw_dictionary_set(version, "argument", "%s", term->argument));
+    ORW_CALL(orw_dictionary_set(version, "identity", "%s", identity));
+    ORW_CALL(orw_dictionary_set(version, "use", "finished"));
+    return orw_version_complete(version, stored, columns);
+}
+
+/* The digest never covered modules. Their times are no proof of a change, since a copy has new ones. */
+static orw_status warn_of_newer_modules(const orw_reward_term *term, const char *result) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
+    char path[ORW_REWARD_ARGUMENT];
+    struct stat made, module;
+    orw_python_file(term->argument, path);
+    ORW_CALL(orw_dictionary_create(&files));
+    ORW_CALL(orw_imports_add(files, path, false));
+    for (int i = 1; i < orw_dictionary_size(files); i++) {
+        const char *file, *name;
+        orw_dictionary_at(files, i, &file, &name);
+        if (stat(result, &made) == 0 && stat(file, &module) == 0 && module.st_mtime > made.st_mtime)
+            orw_warn("reward: %s is newer than %s, which has no record of it; if it gives other scores now, take "
+                     "another --out",
+                     name, result);
+    }
+    return ORW_OK;
+}
+
+/* `parents` is "reward = python DIGEST + brightness\nevaluate.rewards = ..", among other lines. */
+static orw_status infer_versions(const char *result, const char *reference, const orw_config *stored,
+                                 const char *parents, orw_versions *versions) {
+    ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
+    ORW_LOCAL(orw_free) float *values = NULL;
+    orw_reward_term terms[2 * ORW_MOST_REWARDS];
+    int count, trained;
+    if (orw_own_terms(stored, terms, &count, &trained) != ORW_OK || count == 0) return ORW_OK;
+    if (orw_score_cache_of(stored)) ORW_CALL(orw_model_load(result, &network, &values, NULL));
+    const orw_columns *columns = network ? orw_network_columns(network) : NULL;
+    for (int t = 0; t < count && (parents = strstr(parents, ORW_FORMAT(" %s ", terms[t].name))); t++) {
+        ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *version = NULL;
+        parents += strlen(terms[t].name) + 2;
+        const char *identity = ORW_FORMAT("%.*s", (int)strcspn(parents, " \n"), parents);
+        ORW_CALL(orw_dictionary_create(&version));
+        ORW_CALL(infer_version(stored, &terms[t], identity, columns ? columns->text : NULL, version));
+        ORW_CALL(orw_dictionary_set(version, "reward", "%s %d", reference, t + 1));
+        ORW_CALL(orw_versions_add(versions, version));
+        if (strcmp(terms[t].name, "python") == 0 && orw_mode_of(stored) == ORW_MODE_RUN)
+            ORW_CALL(warn_of_newer_modules(&terms[t], result));
+    }
+    return ORW_OK;
+}
+
+/* Damaged files are reported where the results are inspected. */
+orw_status orw_versions_infer(const char *folder, const char *reference, const orw_config *config,
+                              orw_versions *versions) {
+    const char *result = ORW_FORMAT("%s/runs/%s/policy.h5", folder, reference);
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL, *run = NULL;
+    ORW_LOCAL(orw_config_destroy) orw_config *stored = NULL;
+    ORW_CALL(orw_dictionary_create(&about));
+    ORW_CALL(orw_dictionary_create(&run));
+    if (!orw_file_exists(result) || orw_run_file_provenance(result, about) != ORW_OK ||
+        orw_run_file_provenance(ORW_FORMAT("%s/runs/%s/run.h5", folder, reference), run) != ORW_OK)
+        return ORW_OK;
+    const char *identity = orw_dictionary_get(about, "identity"), *parents = orw_dictionary_get(about, "run.from");
+    if (!identity || !parents ||
+        derive_stored(config, identity, orw_dictionary_get(run, "configuration"), &stored) != ORW_OK)
+        return ORW_OK;
+    return infer_versions(result, reference, stored, parents, versions);
+}
