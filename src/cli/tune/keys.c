@@ -57,7 +57,7 @@ orw_status orw_tune_write_keys(const char *path, const orw_dictionary *keys) {
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
     if (!out) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
-    fputs("# `orw tune` writes this file on every call. To change it, give a copy to `orw run`.\n", out);
+    fputs(TUNE_HEADING " on every call. To change it, give a copy to `orw run`.\n", out);
     print_keys(out, keys, false);
     fputs("\n[run.main]\n", out);
     print_keys(out, keys, true);

@@ -5,10 +5,12 @@
 
 #include "../table.h"
 #include "orw/diffusion.h"
+#include "orw/home.h"
 #include "orw/latent.h"
 #include "orw/named.h"
 #include "orw/pipeline.h"
 #include "orw/store.h"
+#include "orw/textfile.h"
 #include "tune.h"
 
 static bool ends_with(const char *text, const char *end) {
@@ -99,6 +101,41 @@ static orw_status set_list(orw_dictionary *keys, const char *key, const orw_cli_
     return ORW_OK;
 }
 
+static orw_status drop_column(orw_dictionary *keys, const char *name) {
+    const char *others = orw_dictionary_get(keys, "data.drop");
+    return orw_dictionary_set(keys, "data.drop", "%s%s\"%s\"", others ? others : "", others && *others ? ", " : "",
+                              name);
+}
+
+static bool key_names(const orw_dictionary *keys, const char *key, const char *column) {
+    const char *at = orw_dictionary_get(keys, key);
+    for (const char *end; at && *at; at = end + (*end == ',')) {
+        end = orw_text_find_unquoted(at, ',');
+        if (strcasecmp(orw_text_item(ORW_FORMAT("%.*s", (int)(end - at), at)), column) == 0) return true;
+    }
+    return false;
+}
+
+/* The last columns of a search's best.csv are no design variables. Its rewards may be another function's. */
+static orw_status drop_results(orw_dictionary *keys) {
+    const char *data = orw_dictionary_get(keys, "data.set");
+    ORW_LOCAL(orw_free) char *header = NULL;
+    size_t capacity = 0;
+    FILE *file = strncmp(data, "table:", 6) == 0 ? orw_open_plain(orw_home_expand(data + 6)) : NULL;
+    const bool read = file && getline(&header, &capacity, file) > 0;
+    if (file) fclose(file);
+    if (!read || orw_dictionary_get(keys, "data.columns")) return ORW_OK;
+    header[strcspn(header, "\r\n")] = '\0';
+    const bool marked = ends_with(header, ",reward,from_table");
+    if (marked && !key_names(keys, "data.drop", "from_table")) ORW_CALL(drop_column(keys, "from_table"));
+    if ((!marked && !ends_with(header, ",reward")) || key_names(keys, "data.drop", "reward") ||
+        key_names(keys, "data.scores", "reward"))
+        return ORW_OK;
+    orw_warn("%s: its column reward is left out; if this reward gave those scores, --scores reward uses them",
+             data + 6);
+    return drop_column(keys, "reward");
+}
+
 static orw_status set_options(const tune_request *request, tune_settings *settings) {
     orw_dictionary *keys = settings->keys;
     const char *for_tables = request->fix.count     ? "--fix"
@@ -110,10 +147,7 @@ static orw_status set_options(const tune_request *request, tune_settings *settin
         return orw_error(ORW_ERR_INPUT, "%s: found %s, expected a table", for_tables, request->source);
     ORW_CALL(set_list(keys, "data.fix", &request->fix));
     ORW_CALL(set_list(keys, "data.types", &request->types));
-    for (int i = 0; i < request->drop.count; i++)
-        ORW_CALL(orw_dictionary_set(keys, "data.drop", "%s\"%s\"",
-                                    i ? ORW_FORMAT("%s, ", orw_dictionary_get(keys, "data.drop")) : "",
-                                    request->drop.texts[i]));
+    for (int i = 0; i < request->drop.count; i++) ORW_CALL(drop_column(keys, request->drop.texts[i]));
     if (request->scores) ORW_CALL(orw_dictionary_set(keys, "data.scores", "%s", request->scores));
     if (request->seed) ORW_CALL(orw_dictionary_set(keys, "run.main.seed", "%s", request->seed));
     if (request->alpha) {
@@ -172,5 +206,6 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
     ORW_CALL(orw_tune_assign_keys(&request->set, settings->keys));
+    if (settings->table) ORW_CALL(drop_results(settings->keys));
     return (settings->table ? set_table_budget : set_image_budget)(request->calls, settings);
 }

@@ -28,6 +28,8 @@ static const char usage[] =
     "  --drop COLUMN        leave a column out, such as another measured result; may be repeated\n"
     "  --control            repeat the run without the reward, for as many calls again; the last lines compare the "
     "two\n"
+    "  --keep-scores        the reward has changed, but its scores still hold: continue with them\n"
+    "  --allow-change       continue an interrupted run although its settings have changed\n"
     "  --jobs N             use N cores (default: all)\n"
     "  --prepare            print the cost and write tune.conf, for `orw submit`; run nothing\n"
     "  --set KEY=VALUE      override any key; may be repeated\n";
@@ -35,6 +37,15 @@ static const char usage[] =
 static int available_cores(void) {
     cpu_set_t cores;
     return sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
+}
+
+enum { SWITCHES = 3 };
+
+/* The options that `orw run` gets as they are. */
+static void add_switches(const tune_request *request, const char **words) {
+    if (request->control) *words++ = "--control";
+    if (request->keep_scores) *words++ = "--keep-scores";
+    if (request->allow_change) *words = "--allow-change";
 }
 
 /* The output of `orw run --plan --cost`. The keys go on its command line, since nothing is written before they are
@@ -45,7 +56,7 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
     const int keys = orw_dictionary_size(settings->keys);
     const char *const fixed[FIXED] = {run->orw, "run", settings->defaults, "--out", request->out, "--plan", "--cost"};
     ORW_LOCAL(orw_free) char *texts = malloc((size_t)keys * ORW_FORMATTED);
-    ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + 2), sizeof *command);
+    ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + SWITCHES + 1), sizeof *command);
     if (!texts || !command) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
     memcpy(command, fixed, sizeof fixed);
     for (int i = 0; i < keys; i++) {
@@ -53,7 +64,7 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
         orw_dictionary_at(settings->keys, i, &key, &value);
         command[FIXED + i] = orw_format(texts + (size_t)i * ORW_FORMATTED, "--set=%s=%s", key, value);
     }
-    if (request->control) command[FIXED + keys] = "--control";
+    add_switches(request, command + FIXED + keys);
     return orw_jobs_capture(command, answer);
 }
 
@@ -134,22 +145,23 @@ static int find_shorter_run(const tune_request *request, const tune_settings *se
 }
 
 static int start_run(const tune_request *request, const tune_run *run, const char *path) {
-    const char *command[8] = {run->orw, "run", path, "--out", request->out}, **option = command + 5;
-    if (run->resumed) *option++ = "--extend";
-    if (request->control) *option = "--control";
+    enum { FIXED = 5 };
+    const char *command[FIXED + SWITCHES + 2] = {run->orw, "run", path, "--out", request->out};
+    if (run->resumed) command[FIXED] = "--extend";
+    add_switches(request, command + FIXED + run->resumed);
     if (!request->prepare) return orw_jobs_run(&(orw_jobs){command, request->jobs, request->out, false});
-    printf("orw submit '%s' --out '%s'%s%s\n", path, request->out, run->resumed ? " --extend" : "",
-           request->control ? " --control" : "");
+    printf("orw submit '%s' --out '%s'", path, request->out);
+    for (const char **option = command + FIXED; *option; option++) printf(" %s", *option);
+    putchar('\n');
     return 0;
 }
 
 /* After an error, tune.conf still describes the files beside it. */
 static int configure_and_run(const tune_request *request, const tune_settings *settings, const tune_run *run) {
     const char *path = ORW_FORMAT("%s/tune.conf", request->out);
-    const bool had_folder = orw_file_exists(request->out), had_file = orw_file_exists(path);
+    const bool had_file = orw_file_exists(path);
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *previous = NULL;
     orw_status status = orw_dictionary_create(&previous);
-    if (status == ORW_OK) status = orw_make_directories(request->out);
     if (status == ORW_OK && had_file) status = orw_tune_read_keys(path, previous);
     if (status == ORW_OK) status = orw_tune_write_keys(path, settings->keys);
     if (status != ORW_OK) return orw_cli_status(status);
@@ -157,8 +169,8 @@ static int configure_and_run(const tune_request *request, const tune_settings *s
     if (exit_status != ORW_EXIT_ERROR) return exit_status;
     if (had_file)
         orw_tune_write_keys(path, previous);
-    else if (unlink(path) == 0 && !had_folder)
-        rmdir(request->out); /* if it is empty */
+    else
+        unlink(path);
     return exit_status;
 }
 
@@ -168,10 +180,14 @@ static int tune(const tune_request *request, tune_settings *settings) {
     if (!request->out || !*request->out)
         return orw_cli_status(orw_error(ORW_ERR_INPUT, "orw tune: found no --out, expected a folder for the results"));
     tune_run run = {.orw = orw};
-    const orw_status chosen = orw_tune_choose_settings(request, settings);
+    ORW_LOCAL(orw_tune_unlock) int lock = -1;
+    orw_status chosen = orw_tune_lock(request->out, false, &lock);
+    if (chosen == ORW_OK) chosen = orw_tune_choose_settings(request, settings);
+    if (chosen == ORW_OK) chosen = orw_tune_check_out(request, settings);
     int status = chosen == ORW_STOPPED ? ORW_EXIT_STOPPED : orw_cli_status(chosen);
     if (status == 0) status = find_run(request, settings, &run);
     if (status == 0 && !run.complete && !run.resumed) status = find_shorter_run(request, settings, &run);
+    if (status == 0) status = orw_cli_status(orw_tune_lock(request->out, true, &lock));
     if (status == 0 && !run.complete) print_cost(request, settings, &run);
     if (status == 0 && run.complete && run.control_left)
         orw_log("cost: at most %ld reward calls for the control, and as much time as the finished run",
@@ -196,6 +212,8 @@ int orw_cli_tune(int argc, char **argv) {
                                       {"--drop", ORW_CLI_TEXTS, &request.drop, 0, 0},
                                       {"--scores", ORW_CLI_TEXT, &request.scores, 0, 0},
                                       {"--control", ORW_CLI_SWITCH, &request.control, 0, 0},
+                                      {"--keep-scores", ORW_CLI_SWITCH, &request.keep_scores, 0, 0},
+                                      {"--allow-change", ORW_CLI_SWITCH, &request.allow_change, 0, 0},
                                       {"--jobs", ORW_CLI_INT, &request.jobs, 1, 1 << 16},
                                       {"--prepare", ORW_CLI_SWITCH, &request.prepare, 0, 0},
                                       {"--set", ORW_CLI_TEXTS, &request.set, 0, 0},

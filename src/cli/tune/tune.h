@@ -7,6 +7,9 @@
 #include "orw/private/call_limit.h"
 #include "orw/private/cost.h"
 
+#define TUNE_HEADING "# `orw tune` writes this file" /* begins tune.conf */
+#define TUNE_LOCK    ".tune.lock"                    /* in --out; orw.tune takes it too */
+
 /* The command line. Texts that were not given are NULL. */
 typedef struct tune_request {
     const char *source, *reward, *out;
@@ -14,7 +17,7 @@ typedef struct tune_request {
     orw_cli_texts set, fix, types, drop;
     int calls; /* 0: the default */
     int jobs;
-    bool minimise, control, prepare;
+    bool minimise, control, prepare, keep_scores, allow_change;
 } tune_request;
 
 /* The keys of a configuration, by their full names. */
@@ -45,6 +48,12 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
 orw_status orw_tune_read_keys(const char *path, orw_dictionary *keys);
 orw_status orw_tune_assign_keys(const orw_cli_texts *assignments, orw_dictionary *keys);
 orw_status orw_tune_write_keys(const char *path, const orw_dictionary *keys);
+
+/* out.c: ORW_ERR_INPUT where the results would replace an input or a file of the user's, or count as data. */
+orw_status orw_tune_check_out(const tune_request *request, const tune_settings *settings);
+/* Sets *lock, which begins as -1. Without `create` nothing is written, and a new folder stays unlocked. */
+orw_status orw_tune_lock(const char *out, bool create, int *lock);
+void orw_tune_unlock(int *lock);
 
 /* outputs.c: the files at the top of --out. Returns an exit status, and has printed any error. */
 int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, const tune_run *run);
