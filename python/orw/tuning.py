@@ -1,25 +1,36 @@
 """orw.tune: better designs from a pandas table and a function, by the program `orw tune`."""
 from __future__ import annotations
 
+import contextlib
+import fcntl
 import hashlib
+import keyword
 import os
+import re
 import shutil
 import subprocess
 import sys
 import sysconfig
-from collections.abc import Callable, Iterator, Mapping
+import time
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from pathlib import Path
 
 import pandas as pd
 
-REWARD_MODULE = '''"""Written by orw.tune: the function that it was given, pickled."""
-import os
+from .parts import Parts, digest
+
+HEADING = '"""Written by orw.tune: the function that it was given, pickled."""\n'
+# The program compares the parts and the modules with those of earlier calls (src/reward/python.c).
+REWARD_MODULE = HEADING + '''{parts}import os
 import pickle
 import sys
 
-# The modules that it may import have the digest {digest}.
 sys.path[:0] = os.environ.get("ORW_PYTHON_PATH", "").split(os.pathsep)
 function = pickle.loads({pickled!r})
+
+
+def modules_needed():
+    import {modules}
 
 
 def reward(table: "pandas.DataFrame"):
@@ -42,15 +53,15 @@ def find_program() -> str:
 
 
 def digest_of_own_modules() -> str:
-    """A pickle has only the name of an imported function, so an edit of its file would leave stale scores in use."""
+    """Of all that the user has imported. Release 0.4.0 knew a function by this and its pickle."""
     library = Path(sysconfig.get_path("stdlib")).resolve()
     files = {getattr(module, "__dict__", {}).get("__file__") for name, module in list(sys.modules.items())
              if name.split(".")[0] not in ("__main__", "__mp_main__", "orw")}
-    digest = hashlib.sha256()
+    total = hashlib.sha256()
     for path in sorted(Path(file).resolve() for file in files if isinstance(file, str) and "-packages/" not in file):
         if library not in path.parents and path.is_file():
-            digest.update(path.read_bytes())
-    return digest.hexdigest()
+            total.update(path.read_bytes())
+    return total.hexdigest()
 
 
 def reward_module(function: Callable[[pd.DataFrame], object]) -> str:
@@ -60,7 +71,63 @@ def reward_module(function: Callable[[pd.DataFrame], object]) -> str:
         pickled = cloudpickle.dumps(function)
     except Exception as error:
         raise TuneError(f"the function cannot be sent to another process ({error}); open files and connections inside it") from error
-    return REWARD_MODULE.format(digest=digest_of_own_modules(), pickled=pickled)
+    try:
+        parts = Parts(function, cloudpickle.CloudPickler.dispatch_table)
+        digests, modules = parts.digests, parts.modules
+    except Exception:  # such as objects that are nested too deeply; a change is then at worst reported in vain
+        digests, modules = {"the function's pickle": digest(pickled)}, set(sys.modules)
+    names = {name for name in modules if all(word.isidentifier() and not keyword.iskeyword(word) for word in name.split("."))}
+    return REWARD_MODULE.format(parts="".join(f"# part {value} {name}\n" for name, value in digests.items()),
+                                modules=", ".join(sorted(names | {"pickle"})), pickled=pickled)
+
+
+def is_stored_without_parts(path: Path, module: str) -> bool:
+    """Whether release 0.4.0 has written the same function to `path`."""
+    stored = path.read_text(encoding="utf-8") if path.exists() else ""
+    pickled = next(line for line in module.splitlines() if line.startswith("function = "))
+    return "may import have the digest" in stored and pickled in stored and digest_of_own_modules() in stored
+
+
+def search_path() -> list[str]:
+    """sys.path, and then the folders of packages that are installed as editable, which may not be in it."""
+    specs = [getattr(module, "__dict__", {}).get("__spec__") for name, module in list(sys.modules.items()) if "." not in name]
+    packages = [Path(spec.origin) for spec in specs if isinstance(getattr(spec, "origin", None), str) and spec.origin.endswith("__init__.py")]
+    return list(dict.fromkeys([*map(os.path.abspath, sys.path), *(str(file.parents[1]) for file in packages if "-packages" not in str(file))]))
+
+
+@contextlib.contextmanager
+def locked(path: Path, out: Path) -> Iterator[None]:
+    """As src/cli/tune/out.c does it. Without locks in the file system, the program warns."""
+    deadline = time.monotonic() + 2
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with open(path, "a") as file:
+        while True:
+            try:
+                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                if time.monotonic() > deadline:
+                    raise TuneError(f"{out}: another program is at work there; expected it to end, or another `out`") from None
+                time.sleep(0.05)
+                continue
+            except OSError:
+                pass
+            break
+        yield
+
+
+@contextlib.contextmanager
+def writing_inputs(out: Path, call: contextlib.ExitStack) -> Iterator[Path]:
+    """The folder for the inputs. The program takes the lock of `out` next, so a second one guards them until `call` ends."""
+    inputs = out / "inputs"
+    reward = inputs / "pickled_reward.py"
+    if not (reward.exists() and reward.read_bytes().startswith(HEADING.strip().encode())):
+        for path in (reward, inputs / "table.csv"):
+            if path.exists():
+                raise TuneError(f"{path}: was not written by orw.tune, which would replace it; expected it moved, or another `out`")
+    with locked(out / ".tune.lock", out):
+        call.enter_context(locked(inputs / ".lock", out))
+        with locked(out / "tune/.lock", out) if (out / "tune").is_dir() else contextlib.nullcontext():
+            yield inputs
 
 
 def quoted(value: object) -> str:
@@ -81,15 +148,24 @@ def column_options(frame: pd.DataFrame, fix: Mapping[str, object], types: Mappin
     yield from (f"--fix={constraint(column, value)}" for column, value in fix.items())
 
 
+def with_arguments(message: str) -> str:
+    """Names the arguments of `tune` in place of the program's options."""
+    message = re.sub(r"--(keep-scores|allow-change|minimise)\b", lambda option: f"`{option[1].replace('-', '_')}=True`", message)
+    message = re.sub(r"--(out|calls|fix|drop|scores|alpha|seed|jobs)\b", r"`\1`", message)
+    return re.sub(r"--(type|set)\b", lambda option: "`types`" if option[1] == "type" else "`settings`", message)
+
+
 def run(command: list[str], quiet: bool) -> None:
-    """Passes the output through sys.stdout, which is what a notebook shows."""
+    """Passes the output through sys.stdout, which is what a notebook shows. If `quiet`, only warnings pass."""
     error = ""
-    environment = {**os.environ, "ORW_PYTHON_PATH": os.pathsep.join(map(os.path.abspath, sys.path))}
+    environment = {**os.environ, "ORW_PYTHON_PATH": os.pathsep.join(search_path())}
     with subprocess.Popen(command, env=environment, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, errors="replace") as process:
         try:
             for line in process.stdout or ():
                 if line.startswith("orw: error: "):
-                    error = line.removeprefix("orw: error: ").strip()
+                    error = with_arguments(line.removeprefix("orw: error: ").strip())
+                elif line.startswith("warning: "):
+                    print(with_arguments(line), end="", flush=True)
                 elif not quiet:
                     print(line, end="", flush=True)
         except KeyboardInterrupt:
@@ -114,22 +190,28 @@ def read_best(path: Path, frame: pd.DataFrame) -> pd.DataFrame:
 def tune(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], calls: int = 500, *,
          out: str | os.PathLike[str] = "results/tune", minimise: bool = False, fix: Mapping[str, object] | None = None,
          types: Mapping[str, str] | None = None, scores: str | None = None, alpha: float | None = None, seed: int = 1,
-         jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False) -> pd.DataFrame:
+         jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
+         drop: Sequence[str] = (), keep_scores: bool = False, allow_change: bool = False) -> pd.DataFrame:
     """Searches for designs like the rows of `frame`, and returns all that were scored, best first, with a column `reward`.
 
     `function` gets a table of designs and returns a number for each. It runs in other processes, on at most `calls` designs.
     `fix` maps a column to a value, a list of values, or a tuple of bounds of which one may be None. `settings` maps keys to values.
-    The other arguments are the options of `orw tune`. The same call resumes from `out`, and a larger `calls` continues there."""
+    The other arguments are the options of `orw tune`. The same call resumes from `out`, and a larger `calls` continues there.
+    If the function, a variable or a module that it uses has changed, a warning names it, and `keep_scores` keeps the scores in use."""
     if not isinstance(frame, pd.DataFrame) or not callable(function):
         raise TypeError(f"found {type(frame).__name__} and {type(function).__name__}, expected a DataFrame and a function")
-    program, module, inputs = find_program(), reward_module(function), Path(out) / "inputs"
-    inputs.mkdir(parents=True, exist_ok=True)
-    frame.to_csv(inputs / "table.csv", index=False)
-    (inputs / "pickled_reward.py").write_text(module, encoding="utf-8")
+    program, module = find_program(), reward_module(function)
     options = {"out": os.fspath(out), "calls": calls, "scores": scores, "alpha": alpha, "seed": seed, "jobs": jobs}
     keys = {"python.interpreter": sys.executable, "data.header": 1, "data.decimal": "point", **(settings or {})}
-    run([program, "tune", f"table:{inputs / 'table.csv'}", f'python:"{inputs / "pickled_reward.py"}"',
-         *(f"--{name}={value}" for name, value in options.items() if value is not None),
-         *(["--minimise"] if minimise else []), *column_options(frame, fix or {}, types or {}),
-         *(f"--set={key}={str(value).lower() if isinstance(value, bool) else value}" for key, value in keys.items())], quiet)
-    return read_best(Path(out) / "best.csv", frame)
+    with contextlib.ExitStack() as call:
+        with writing_inputs(Path(out), call) as inputs:
+            keep_scores = keep_scores or is_stored_without_parts(inputs / "pickled_reward.py", module)
+            (inputs / "pickled_reward.py").write_text(module, encoding="utf-8")
+            frame.to_csv(inputs / "table.csv", index=False)
+        switches = {"--minimise": minimise, "--keep-scores": keep_scores, "--allow-change": allow_change}
+        run([program, "tune", f"table:{inputs / 'table.csv'}", f'python:"{inputs / "pickled_reward.py"}"',
+             *(f"--{name}={value}" for name, value in options.items() if value is not None),
+             *(switch for switch, given in switches.items() if given), *column_options(frame, fix or {}, types or {}),
+             *(f"--drop={column}" for column in ([drop] if isinstance(drop, str) else drop)),
+             *(f"--set={key}={str(value).lower() if isinstance(value, bool) else value}" for key, value in keys.items())], quiet)
+        return read_best(Path(out) / "best.csv", frame)
