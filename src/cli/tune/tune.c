@@ -101,8 +101,9 @@ static int find_run(const tune_request *request, const tune_settings *settings, 
 }
 
 static void print_cost(const tune_request *request, const tune_settings *settings, const tune_run *run) {
-    const double seconds = run->cost.divided + run->cost.repeated;
-    if (seconds == 0) return;
+    const double overhead = 6; /* core-seconds that the plan lacks: starting programs, and drawing the report */
+    const double planned = run->cost.divided + run->cost.repeated, seconds = planned + overhead;
+    if (planned == 0) return;
     orw_log("cost: at most %ld reward calls, and about %s%s%s",
             run->resumed && request->calls ? request->calls : settings->calls,
             seconds < 120 ? ORW_FORMAT("%.0f core-seconds", seconds + 0.5)
