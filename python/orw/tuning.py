@@ -90,9 +90,9 @@ def is_stored_without_parts(path: Path, module: str) -> bool:
 
 def search_path() -> list[str]:
     """sys.path, and then the folders of packages that are installed as editable, which may not be in it."""
-    specs = [getattr(module, "__dict__", {}).get("__spec__") for name, module in list(sys.modules.items()) if "." not in name]
-    packages = [Path(spec.origin) for spec in specs if isinstance(getattr(spec, "origin", None), str) and spec.origin.endswith("__init__.py")]
-    return list(dict.fromkeys([*map(os.path.abspath, sys.path), *(str(file.parents[1]) for file in packages if "-packages" not in str(file))]))
+    files = [str(getattr(module, "__dict__", {}).get("__file__")) for name, module in list(sys.modules.items()) if "." not in name]
+    packages = [Path(file).parents[1] for file in files if file.endswith("/__init__.py") and "-packages/" not in file]
+    return list(dict.fromkeys(os.path.abspath(str(folder)) for folder in (*sys.path, *packages)))
 
 
 @contextlib.contextmanager

@@ -51,7 +51,6 @@ static orw_status add_job(orw_job_table *table, const char *name, const orw_conf
 static orw_status add_run(void *context, const orw_member *run) {
     const planning *self = context;
     orw_job *job = NULL;
-    if (orw_program_wants_rewards(self->program)) ORW_CALL(orw_rewards_check_names(run->variant.config));
     orw_downloads_add(run->variant.config, &self->table->jobs[0]);
     if (!orw_program_stage(self->program, "finetune")) return ORW_OK;
     ORW_CALL(add_job(self->table, run->path, run->variant.config, &job));
@@ -157,10 +156,17 @@ static int count_in_state(const orw_job_table *table, orw_job_state state) {
     return count;
 }
 
+/* Without a folder or a cost, no pass through the driver would notice a misspelt reward. */
+static orw_status check_reward_names(void *unused, const orw_member *run) {
+    (void)unused;
+    return orw_rewards_check_names(run->variant.config);
+}
+
 /* The table is of use without downloads and without an estimate, so neither is an error. */
 orw_status orw_print_plan(orw_program *program, orw_program_body body, const char *path, bool with_cost) {
     ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
     ORW_CALL(add_jobs(program, path, &table));
+    if (orw_program_wants_rewards(program)) ORW_CALL(orw_groups_chosen(program->config, check_reward_names, NULL));
     orw_status status = with_cost || orw_file_exists(program->output) ? inspect(program, body, &table) : ORW_OK;
     if (status != ORW_ERR_INPUT || !*table.jobs[0].missing) ORW_CALL(status);
     if (table.jobs[0].state == ORW_JOB_COMPLETE && orw_own_tables_changed(program, path))

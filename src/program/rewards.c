@@ -47,7 +47,8 @@ static orw_status match(orw_program *program, const orw_reward_host *host, const
     if (program->only_looks) return ORW_OK;
     ORW_CALL(status);
     ORW_CALL(report_changes(program, orw_reward_history_changes(context->reward_history)));
-    return orw_reward_history_record(context->reward_history, ORW_REWARD_OPENED);
+    /* A trial that is killed leaves scores behind, which an edited module must not inherit. */
+    return context->score_cache ? orw_reward_history_record(context->reward_history, ORW_REWARD_OPENED) : ORW_OK;
 }
 
 static orw_status match_and_try(orw_program *program, const orw_reward_host *host, const orw_context *context) {

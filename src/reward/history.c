@@ -149,11 +149,11 @@ static orw_status find_version(orw_reward_history *self, const orw_config *confi
 /* ---------------------------------------------------------------- the outcome ----------------------------------- */
 
 #define FIELD(field, kind, argument) ORW_FORMAT("%s %s:%s", field, kind, argument)
-#define SPELLING(config, key)        ORW_FORMAT("%s=%s", key, orw_config_raw(config, key))
+#define SPELLING(config, key)        ORW_FORMAT("%s=%s", key, orw_spelling_of(config, key))
 
 /* The key's value with the stored arguments of the terms from `first` to before `end`. */
 static orw_status respell(orw_reward_history *self, const orw_config *config, const char *key, int first, int end) {
-    const char *rest = orw_config_raw(config, key);
+    const char *rest = orw_spelling_of(config, key);
     char text[ORW_FORMATTED] = "";
     for (int t = first; t < end; t++) {
         const char *kind = strstr(rest, ORW_FORMAT("%s:", self->terms[t].name));
@@ -274,7 +274,7 @@ char *orw_reward_history_identity(const orw_config *config, const char *stages, 
     if (orw_config_derive(config, (const char *const[]){NULL}, &stored) != ORW_OK) return NULL;
     for (int k = 0; k < SPELT_KEYS; k++) {
         const char *key = spelt_keys[k], *value = orw_dictionary_get(outcome_of(config), SPELLING(config, key));
-        if (value && strcmp(value, orw_config_raw(config, key)) != 0 &&
+        if (value && orw_config_has(config, key) && strcmp(value, orw_config_raw(config, key)) != 0 &&
             orw_config_set(stored, ORW_FORMAT("%s=%s", key, value)) != ORW_OK)
             return NULL;
     }

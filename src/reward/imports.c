@@ -71,11 +71,11 @@ static orw_status add_files_of(search *self, const char *root, const char *name)
     return status;
 }
 
-/* "a.b" runs a, and then b. */
-static orw_status add_module_in(search *self, const char *root, const char *module) {
-    char name[ORW_FORMATTED] = "";
+/* "a.b" runs a, and then b. `package` is a folder in the root, or "". */
+static orw_status add_module_in(search *self, const char *root, const char *package, const char *module) {
+    char *name = ORW_FORMAT("%s", package);
     for (const char *at = module; *at; at += strcspn(at, "."), at += *at == '.') {
-        orw_append(name, sizeof name, "%s%.*s", *name ? "/" : "", (int)strcspn(at, "."), at);
+        orw_append(name, ORW_FORMATTED, "%s%.*s", *name ? "/" : "", (int)strcspn(at, "."), at);
         ORW_CALL(add_files_of(self, root, name));
     }
     return ORW_OK;
@@ -87,12 +87,12 @@ static orw_status add_module(search *self, const char *folder, const char *modul
     if (dots) {
         char *package = ORW_FORMAT("%s", folder);
         for (size_t up = 1; up < dots; up++) parent_of(package);
-        return add_module_in(self, package, module + dots);
+        return add_module_in(self, parent_of(ORW_FORMAT("%s", package)), basename(package), module + dots);
     }
     for (int i = 0; i < orw_dictionary_size(self->roots); i++) {
         const char *root, *unused;
         orw_dictionary_at(self->roots, i, &root, &unused);
-        ORW_CALL(add_module_in(self, root, module));
+        ORW_CALL(add_module_in(self, root, "", module));
     }
     return ORW_OK;
 }

@@ -7,7 +7,8 @@
 #include "orw/reward.h"
 
 orw_status orw_reward_digest_file(const char *path, char digest[ORW_SHA256_TEXT]);
-/* What such a reward depends on: the content of these files (a NULL ends them) and of those that reward.files lists. */
+/* The identity that such a reward begins with: the content of these files (a NULL ends them) and of those that
+ * reward.files lists. */
 orw_status orw_reward_digest_files(const orw_reward_host *host, const char *const *paths,
                                    char identity[ORW_REWARD_IDENTITY]);
 /* What shows that a file was written meanwhile. */

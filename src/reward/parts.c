@@ -58,7 +58,8 @@ bool orw_is_python_source(const char *path) {
 /* To list a module that is a part already changes nothing. */
 static orw_status add_listed(orw_parts *parts, const orw_config *config) {
     char path[ORW_PATH];
-    const int count = orw_config_words(config, "reward.files", 0, path, sizeof path);
+    const int count =
+        orw_config_has(config, "reward.files") ? orw_config_words(config, "reward.files", 0, path, sizeof path) : 0;
     for (int i = 0; i < count; i++) {
         orw_config_words(config, "reward.files", i, path, sizeof path);
         ORW_LOCAL(orw_free) char *real = realpath(path, NULL);

@@ -58,7 +58,7 @@ static bool split(const char *argument, arguments *into) {
 }
 
 void orw_python_file(const char *argument, char path[ORW_REWARD_ARGUMENT]) {
-    arguments own;
+    arguments own = {.file = ""};
     split(argument, &own);
     snprintf(path, ORW_REWARD_ARGUMENT, "%s", orw_home_expand(own.file));
 }

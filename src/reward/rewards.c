@@ -172,11 +172,11 @@ static orw_status check_file(const char *key, const orw_reward_term *term) {
 }
 
 orw_status orw_rewards_check_names(const orw_config *config) {
+    if (!orw_config_has(config, "reward") || !orw_config_has(config, "evaluate.rewards")) return ORW_OK;
     for (int list = 0; list < 2; list++) {
         const char *key = list ? "evaluate.rewards" : "reward";
         orw_reward_term terms[ORW_MOST_REWARDS];
         int count;
-        if (!orw_config_has(config, key)) continue;
         ORW_CALL(check_terms(key, orw_config_text(config, key), list, NULL, terms, &count));
         for (int i = 0; i < count; i++) ORW_CALL(check_file(key, &terms[i]));
     }

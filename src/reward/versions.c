@@ -27,6 +27,10 @@ orw_status orw_versions_add(orw_versions *versions, const orw_dictionary *versio
     return orw_dictionary_add(all[versions->count++], version);
 }
 
+const char *orw_spelling_of(const orw_config *config, const char *key) {
+    return orw_config_has(config, key) ? orw_config_raw(config, key) : "";
+}
+
 orw_status orw_own_terms(const orw_config *config, orw_reward_term terms[2 * ORW_MOST_REWARDS], int *count,
                          int *trained) {
     *count = 0;
@@ -68,11 +72,12 @@ uint64_t orw_version_key(const char *scores, const char *columns) {
 
 /* On its first table, a version has the key that release 0.4.0 gave it. */
 orw_status orw_version_complete(orw_dictionary *version, const orw_config *config, const char *columns) {
-    const char *kind = orw_dictionary_get(version, "kind"), *interpreter = orw_config_raw(config, "python.interpreter");
+    const char *kind = orw_dictionary_get(version, "kind"),
+               *interpreter = orw_spelling_of(config, "python.interpreter");
     uint64_t key = add_text(add_text(add_text(0, interpreter), columns), kind);
     key = add_text(add_text(key, orw_dictionary_get(version, "identity")), orw_dictionary_get(version, "argument"));
     if (strcmp(kind, "python") == 0) ORW_CALL(orw_dictionary_set(version, "python.interpreter", "%s", interpreter));
-    ORW_CALL(orw_dictionary_set(version, "reward.files", "%s", orw_config_raw(config, "reward.files")));
+    ORW_CALL(orw_dictionary_set(version, "reward.files", "%s", orw_spelling_of(config, "reward.files")));
     return orw_dictionary_set(version, "scores", "%016" PRIx64, key ^ digest_meaning(columns));
 }
 

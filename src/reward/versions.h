@@ -25,6 +25,8 @@ orw_status orw_versions_append(const char *path, const orw_dictionary *version);
 /* The rewards that are the user's own, those of `reward` first. */
 orw_status orw_own_terms(const orw_config *config, orw_reward_term terms[2 * ORW_MOST_REWARDS], int *count,
                          int *trained);
+/* A key's value; "" in a program of the user's that has not declared it. */
+const char *orw_spelling_of(const orw_config *config, const char *key);
 /* Sets reward.files, python.interpreter and scores, given kind, argument and identity. `columns` is the text of the
  * table's columns, or NULL. */
 orw_status orw_version_complete(orw_dictionary *version, const orw_config *config, const char *columns);
