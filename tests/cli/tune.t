@@ -60,7 +60,7 @@ run extend "$orw"
 is "$status $(cat "results/mine/$folder/calls.txt")" "0 688" "a run that ended early stays complete if no round fits"
 limit=10000
 run "$orw" run results/mine/tune.conf --out results/mine --extend --set finetune.call_limit=756 --plan
-unlike "$status $(tail -n 1 tap.out)" '^[^0]|complete' "with room for a round, the plan has a job for it"
+unlike "$status $(tail -n 1 tap.out)" '^[^0]\|complete' "with room for a round, the plan has a job for it"
 rm calls
 touch raise
 # shellcheck disable=SC2086
@@ -93,6 +93,25 @@ logged=$("$orw" export results/beams/tune/runs/orw-tau0-*/run.h5 evaluation | aw
 like "$(summary control)" "^mean reward $logged after" "--control adds the control's own mean reward"
 like "$err" '^cost: at most 60 reward calls for the control' "and tells its cost"
 
+cp results/beams/best.csv start.csv
+sed '1s/$/,from_table/; 2,$s/$/,0/' start.csv > marked.csv
+run "$orw" tune marked.csv examples/beams.py --scores reward --out marked --prepare --keep-scores --allow-change
+like "$(cat marked/tune.conf)" '^data.drop = "*from_table"*$' "a best.csv gives designs and scores, and no further column"
+like "$out" '^orw submit .* --keep-scores --allow-change' "the options for a change reach the jobs"
+run "$orw" tune start.csv examples/beams.py --out plain --prepare
+like "$(cat plain/tune.conf) $err" 'data.drop = "*reward' "without --scores its rewards are left out"
+
+fails 'best.csv.*input' "a table that the results would replace" "$orw" tune results/beams/../beams/best.csv mine.py --out results/beams --scores reward
+fails 'policy.h5.*input' "or a model" "$orw" tune results/mine/policy.h5 mine.py --out results/mine/
+mkdir own && echo mine > own/report.html
+fails 'own/report.html' "a file of the user's that they would replace" "$orw" tune start.csv mine.py --out own --drop reward
+if command -v flock > /dev/null; then
+    cp plain/tune.conf kept.conf
+    fails 'another program' "a second command on one --out" flock plain/.tune.lock "$orw" tune start.csv mine.py --out plain --prepare
+    fails 'another program' "or one beside its jobs" flock results/beams/tune/.lock "$orw" tune start.csv mine.py --out results/beams --prepare
+    is "$(cmp kept.conf plain/tune.conf)" "" "changes nothing"
+fi
+
 "$orw" export --images 'photos/' sprites:1:40 2> /dev/null
 cp mine.py "it's #1.py"
 run "$orw" tune photos "it's #1.py" --out folder --prepare --set pretrain.batch=8 --set autoencoder.batch=8
@@ -101,6 +120,7 @@ like "$(cat folder/tune.conf)" '^data.set = folder:photos$' "a folder goes befor
 run "$orw" run folder/tune.conf --out folder --cost
 is "$status $(ls folder)" "0 tune.conf" "an odd file name survives in tune.conf, and nothing has run"
 
+fails 'out.*pictures' "results among the pictures" "$orw" tune photos mine.py --out ./photos/new/tuned
 fails 'calls.*at least' "too small a budget" "$orw" tune digits-latent mine.py --out bad --calls 100
 fails 'nowhere.csv' "a missing table" "$orw" tune nowhere.csv mine.py --out bad
 fails 'depth' "an unknown column" "$orw" tune examples/beams.csv examples/beams.py --out bad --fix depth=1

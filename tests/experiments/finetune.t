@@ -242,7 +242,7 @@ like "$? $(tail -n 1 one.log)" "^2 .*ended with status 3" "a reward that fails a
 sed -i 's/asked > 16/asked > 1600/' mine.pl
 # shellcheck disable=SC2086
 one $mended
-like "$? $(tail -n 1 one.log)" "^2 .*reward = .*; expected the same settings, another --out, or --allow-change" "is another one when it has been mended, which is said"
+like "$? $(tail -n 1 one.log)" "^2 .*interrupted.*mine.pl.*--allow-change" "is another one when it has been mended, which is said"
 # shellcheck disable=SC2086
 one $mended --allow-change
 is "$? $(tail -n 1 one.log)" "0 mended/finetune: complete; the results are there" "but by --allow-change the run comes to its end"

@@ -99,6 +99,10 @@ is "$(best given | tail -n 11 | awk -F, '$4 > 1 { printf "%s ", $4 }')" "101 106
     "equal rows have their mean, changed rows no score, and a minimised reward its own sign"
 is "$(best given | awk -F, '$5 != ($4 > 1)')" a,b,metal,reward,from_table "a column marks the table's own rows"
 
+perl -I"$ORW_ROOT/analysis/lib" -MRepro::Export -e 'Repro::Export::export_run(@ARGV)' "$BUILD/bin/orw" given/designs/runs/orw-*-seed1 exported
+is "$(awk -F '\t' 'NR == 2 { printf "%.5g", -$4 }' exported/best.tsv)" "$(best given | awk -F, 'NR == 2 { printf "%.5g", $4 }')" \
+    "the report gets the search's best design, with the reward's sign"
+
 run designs one --control --run no-reward
 before=$(calls one)
 run designs one --control --run no-reward --set 'reward=-1*python:score.py'
@@ -108,8 +112,14 @@ awk 'BEGIN { print "a,b,result"; for (i = 0; i < 49; i++) if (i % 4) print i % 7
 run designs grid --set data.set=table:grid.csv --set data.scores=result --stage rewards
 is "$status $(tr -d '[]' < grid.calls | awk -F, '($1 + 7 * $2) % 4' | wc -l)" "0 0" "the trial avoids designs that have a score"
 
+launcher="$ORW_MPIRUN -n 2"
+run designs one --extend --set finetune.calls=93
+launcher=
+is "$status $(wc -l < one.calls)" "0 $((${before% *} + 3))" "calls that are too few for a round are spent too"
+
 run designs few --set 'data.fix=a=0|1, b=1'
 is "$status $(calls few)" "0 4 4" "a run ends when there is no new design"
+like "$err" 'warning: .* 57 calls' "and says what is left"
 
 sed '2s/zinc/Zinc/; 3s/iron/irno/; 4s/zinc/lead/' parts.csv > stray.csv
 run "$BUILD/bin/orw" export --rows - table:stray.csv --set data.drop=result --set 'data.fix=a=0..50, b=0..inf'

@@ -36,6 +36,7 @@ is "$(plan 2 --stage base)" models "an earlier stage has no runs"
 is "$(plan 11 --run $one)" "$(plan 11 --set run.main.seed=7)" "the settings' digest does not depend on which runs there are"
 unlike "$(plan 11 --set weight.tau=7)" "$(plan 11)" "but on their keys"
 is "$(plan 9 --set run.main.seed=1 --set clip.model=no/one --set run.main.reward=brightness,clip)" "no/one - no/one" "a download that one run lacks"
+: > clip.py
 is "$(plan 8 --run $one --set reward=python:clip.py)" "- -" "a file's name asks for none"
 like "$(plan 6,14 --run $one --cost --set parallel.piece=0 --set finetune.batch=100000)" '^1 [0-9.e-]* [1-9][0-9][0-9]* [0-9.]*$' \
     "with --cost it has seconds, and the ranks for the model's default piece"
