@@ -16,7 +16,7 @@ import struct
 import sys
 import traceback
 from types import ModuleType
-from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Iterator, Sequence
+from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Iterator, Mapping, Sequence
 
 if TYPE_CHECKING:
     from numpy import float32
@@ -175,6 +175,17 @@ def as_printed(value: float) -> float:
     return next(number for number in candidates if struct.pack("f", number) == struct.pack("f", value))
 
 
+def as_spelt(values: list[float], spellings: dict[str, str]) -> list[Any]:
+    """Categories that are numbers: as text if a number would lose part of any spelling, as of 0402 or 3.10."""
+    texts = {float(number): text for number, text in spellings.items()}
+    cells = [texts.get(as_printed(value), repr(as_printed(value))) for value in values]
+    if not all(re.fullmatch(r"[-+]?(0|[1-9]\d*)?(\.\d?|\.\d*[1-9])?([eE][-+]?\d+)?", text) for text in texts.values()):
+        return cells
+    if not all(value.is_integer() for value in (*texts, *values)):
+        return [float(cell) for cell in cells]
+    return [int(cell if cell.isdigit() else float(cell)) for cell in cells]
+
+
 def as_frame(rows: NDArray[float32], columns: dict[str, Any]) -> DataFrame:
     """Rows [N, D] with the names and values of the exported file. `columns` is their description (src/data/table/columns.c)."""
     import numpy as np
@@ -186,6 +197,8 @@ def as_frame(rows: NDArray[float32], columns: dict[str, Any]) -> DataFrame:
         if "labels" in kind:
             labels = [label.lower() == "true" for label in kind["labels"]] if kind["kind"] == "boolean" else kind["labels"]
             data[name] = [labels[int(code)] if 0 <= code < len(labels) else None for code in values.tolist()]
+        elif "spellings" in kind:
+            data[name] = as_spelt(values.tolist(), kind["spellings"])
         elif kind.get("whole") and (np.abs(values) < 1e15).all():
             data[name] = values.astype(np.int64)
         elif columns["scale"][c] == 0:
@@ -204,6 +217,19 @@ def lacks_return(function: Callable[..., object]) -> bool:
         return False
 
 
+def without_details(found: Any, count: int) -> Any:
+    """The scores of a pair (scores, details), as rewards for DDPO and Flow-GRPO return it. Flow-GRPO's sum of rewards is "avg"."""
+    if not isinstance(found, (list, tuple)) or len(found) != 2:
+        return found
+    scores, details = found
+    if isinstance(details, (list, tuple)) and details and isinstance(details[0], Mapping):  # a dictionary for each sample
+        details = details[0]
+    if isinstance(details, Mapping):
+        return scores["avg"] if isinstance(scores, Mapping) and "avg" in scores else scores
+    shape = (len(scores),) if isinstance(scores, (list, tuple)) else tuple(getattr(scores, "shape", ()))
+    return scores if details is None and shape[:1] == (count,) else found
+
+
 def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
     """One float32 per sample from a list, array, tensor or series. None and masked entries become NaN."""
     import numpy as np
@@ -213,7 +239,7 @@ def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
 
     def scalar(value: Any) -> Any:
         """One sample's score, out of any list or array that holds nothing else."""
-        value = plain(value)
+        value = plain(without_details(value, 1))
         if isinstance(value, (list, tuple)):
             return scalar(value[0]) if len(value) == 1 else value
         if isinstance(value, (float, np.generic)):
@@ -300,7 +326,7 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
         batch: Any = as_frame(samples, columns) if framed else samples
         if framed and "class" in columns and "captions" in flags:
             batch[columns["class"]] = [caption if "classes" in columns else int(caption) for caption in captions]
-        found = function(batch, captions=captions) if captioned else function(batch)
+        found = without_details(function(batch, captions=captions) if captioned else function(batch), len(samples))
         return list(found) if isinstance(found, Iterator) else found
 
     answer(struct.pack("<I", 0))

@@ -113,17 +113,19 @@ static orw_status tell_shown(const orw_classes *own, orw_dictionary *about) {
     return orw_dictionary_set(about, "data.shown", "%s", list);
 }
 
+static bool has_foreign_reward(const orw_config *config) {
+    const char *all =
+        ORW_FORMAT("%s %s", orw_config_text(config, "reward"), orw_config_text(config, "evaluate.rewards"));
+    return strstr(all, "command:") || strstr(all, "plugin:") || strstr(all, "python:");
+}
+
 /* Commands and plugins are told what the classes are called. Where the base model's file alone says so, its weights,
  * which runs depend on, do not. */
 static orw_status depend_on_classes(orw_experiment *self) {
-    const orw_config *config = self->program->config;
-    const char *all =
-        ORW_FORMAT("%s %s", orw_config_text(config, "reward"), orw_config_text(config, "evaluate.rewards"));
-    const bool told = strstr(all, "command:") || strstr(all, "plugin:") || strstr(all, "python:");
     const char *names = orw_dictionary_get(self->program->about, "data.classes");
     const char *shown = orw_dictionary_get(self->program->about, "data.shown");
     char digest[2][ORW_SHA256_TEXT] = {"", ""};
-    if (!told || (!names && !shown)) return ORW_OK;
+    if (!has_foreign_reward(self->program->config) || (!names && !shown)) return ORW_OK;
     if (names) ORW_CALL(orw_sha256_bytes(names, strlen(names), digest[0]));
     if (shown) ORW_CALL(orw_sha256_bytes(shown, strlen(shown), digest[1]));
     snprintf(self->images.parents, sizeof self->images.parents, "data = none\nclasses = %s %s\n", digest[0], digest[1]);
@@ -199,7 +201,7 @@ static orw_status pretrain(orw_experiment *self, const orw_place *place) {
 
 static orw_status tell_class(void *context, const int *condition, char *text, size_t capacity) {
     const orw_classes *own = ((const orw_experiment *)context)->own;
-    snprintf(text, capacity, "%s", own->texts[*condition]);
+    snprintf(text, capacity, "%s", own->texts ? own->texts[*condition] : ORW_FORMAT("%d", *condition));
     return ORW_OK;
 }
 
@@ -225,7 +227,9 @@ orw_status orw_classes_load(orw_experiment *self) {
     const orw_dataset *train = self->images.train;
     if (train && train->pixels && train->labels && train->classes > 1 && !train->nouns)
         self->host.models = reward_models;
-    if (own->texts) self->host.caption = tell_class;
-    if (own->texts) self->host.example = own->every;
+    /* The number of a class without a name means nothing to a model of text. */
+    if (!own->texts && !(own->taken && own->shown && has_foreign_reward(self->program->config))) return ORW_OK;
+    self->host.caption = tell_class;
+    self->host.example = own->every;
     return ORW_OK;
 }

@@ -27,6 +27,10 @@ def words(x, captions):
 def kinds(x, calls=[]):
     calls.append(1)
     return [x[:, 0, 0, :1] * 0 + 1, [None], np.ma.masked_all(1), 4.0, (True,)][len(calls) - 1]
+def details(x, calls=[]):
+    calls.append(1)
+    one = np.ones(len(x))
+    return [(one, {}), (2 * one, [{}] * len(x)), ({"avg": 3 * one}, {}), [(4, {"why": ""})] * len(x), (5 * one, None)][len(calls) - 1]
 def total(x): return x.sum()
 def first(x):
     (span, chord), = x
@@ -76,6 +80,8 @@ is "$status $(grep -c 'helper.py.*reward.files' tap.err)" "0 0" "unless it is li
 run score "python:'my folder/f.py':words + $f:kinds" --set "python.interpreter=env $(command -v python3)"
 like "$err" "captions \['[a-z ][a-z ]*'\]" "captions come where they are asked for"
 is "$(head -n 1 tap.out | cut -f 3-) $(column 3) $(column 4)" "part_words	part_kinds 2 2 2 2 2 1 nan nan 4 1" "generators, columns, None, masks, scalars and truth"
+run score "$f:details"
+is "$status $(column 2)" "0 1 2 3 4 5" "details beside the scores are passed over"
 run score "$f:picky" --set data.size=1
 is "$status $(grep -c Error tap.err)" "0 0" "a trial on zeros, in place of rows, may be rejected"
 
@@ -92,6 +98,11 @@ run score "$f:total"
 like "$status $(tail -n 1 tap.err)" "^2 .*(1, 4, 4, 3).* loop" "a function of one image is refused, though it returns a number"
 run score "$f:squeezed"
 is "$status $(grep -c scalar tap.err)" "0 0" "a function of a batch may squeeze its result"
+
+echo 'def reward(x, captions): return [print("class", label) or 0 for label in captions]' > classes.py
+run "$BUILD/bin/orw" run "$ORW_ROOT/examples/adaptive-diffusion.conf" --out classes --stage rewards --set reward=python:classes.py \
+    --set "base.init=$ORW_ROOT/tests/diffusion/v" --set evaluate.count=8 --set solver.steps=1
+is "$status $(sed -n 's/.*: class //p' tap.err | sort -u | xargs)" "0 0 1 2" "classes without names come as their numbers" || tap_show stderr "$err"
 
 # ---- process pools and pickles
 cat > pool-1.py << 'END'
