@@ -29,7 +29,8 @@ orw_status orw_experiment_open_space(orw_experiment *self) {
         return orw_error(ORW_ERR_INPUT, "%s: %s holds a %s of %s, expected a flow of %s", key, path,
                          orw_network_kind(given.network), space.kind->name, source->name);
     if (space.kind->check_config) ORW_CALL(space.kind->check_config(config));
-    if (source->load) ORW_CALL(source->load(&space, config, key, self->program->about, &self->images));
+    const char *base = ORW_FORMAT("%s/%s/model.h5", self->program->output, BASIS_NAME(config, "base", ORW_STAGE_BASE));
+    if (source->load) ORW_CALL(source->load(&space, config, key, base, self->program->about, &self->images));
     space.data = self->images.train;
     if (space.kind->metrics) self->observe = observe;
     if (space.kind->add_provenance) ORW_CALL(space.kind->add_provenance(&space, self->program->about));

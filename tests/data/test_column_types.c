@@ -154,9 +154,9 @@ static void test_identifiers(void) {
     static const struct {
         const char *before, *after;
         int first, distinct, columns; /* columns 0: refused */
-    } cases[] = {{"", "", 1, 24, 1},      {"", "", 1001, 24, 1},  {"", "", 17, 24, 2},
-                 {"L", "", 1, 13, 2},     {"L", "", 1, 22, 1},    {"", ".png", 1, 24, 1},
-                 {"", ".5 mm", 1, 24, 0}, {"$", ".50", 1, 24, 0}, {"", " mm", 1, 3, 2}};
+    } cases[] = {{"", "", 1, 24, 1},    {"", "", 1001, 24, 1},  {"", "", 17, 24, 2},     {"L", "", 1, 13, 2},
+                 {"L", "", 1, 22, 1},   {"", ".png", 1, 24, 1}, {"", ".5 mm", 1, 24, 2}, {"$", ".50", 1, 24, 2},
+                 {"", " zz", 1, 24, 0}, {"", " mm", 1, 3, 2}};
     for (size_t k = 0; k < sizeof cases / sizeof *cases; k++) {
         ORW_LOCAL(orw_dataset_destroy) orw_dataset *set = NULL;
         char text[1000] = "a,b\n";

@@ -25,6 +25,7 @@ reward = python:score.py
 reward.piece = 32
 data.set = table:parts.csv
 data.test = table:test.csv
+data.types = id=id
 data.fix = age=7, width<=8
 model.mlp_width = 16
 parallel.shards = 2

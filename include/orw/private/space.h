@@ -58,9 +58,10 @@ struct orw_space_kind {
     /* Data, for a kind that has a `source`. */
     orw_status (*check_source)(const orw_config *config, const char *name); /* refuses its keys beside other data */
     orw_status (*open)(const char *name, const orw_config *config, orw_dataset **data);
-    /* Both parts of data.set. If the space has a flow, which `flow_key` names, they are encoded as for that. */
-    orw_status (*load)(const orw_space *space, const orw_config *config, const char *flow_key, orw_dictionary *about,
-                       orw_images *parts);
+    /* Both parts of data.set. If the space has a flow, which `flow_key` names, they are encoded as for that.
+     * `base_model` is the file in which the results have or will have theirs. */
+    orw_status (*load)(const orw_space *space, const orw_config *config, const char *flow_key, const char *base_model,
+                       orw_dictionary *about, orw_images *parts);
 
     /* Settings and rewards; all optional. */
     orw_status (*check_config)(const orw_config *config);

@@ -48,7 +48,7 @@ orw_status orw_draft_read_array(orw_table_draft *draft, bool hdf5, const char *i
                          draft->path);
     ORW_CALL(hdf5 ? orw_hdf5_matrix(draft->path, inside, &m) : orw_npy_matrix(draft->path, inside, &m));
     ORW_CALL(orw_draft_name(draft, (int)m.columns, NULL, NULL));
-    ORW_CALL(orw_draft_declare_types(draft, NULL));
+    ORW_CALL(orw_draft_declare_types(draft));
     for (int i = 0; (size_t)i < m.rows; i++) {
         ORW_CALL(orw_draft_add_row(draft));
         for (int c = 0; c < draft->width; c++) {

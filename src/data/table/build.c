@@ -13,7 +13,9 @@ void orw_draft_clear(orw_table_draft *draft) {
     for (int c = 0; draft->typed && c < draft->width; c++) {
         json_decref(draft->typed[c].codes);
         json_decref(draft->typed[c].labels);
+        json_decref(draft->typed[c].survey.texts);
     }
+    json_decref(draft->totals);
     free(draft->typed);
     free(draft->names);
     free(draft->place);

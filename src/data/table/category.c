@@ -1,5 +1,6 @@
 /* category.c - columns of text. While the file is read, texts are numbered in the order in which they appear. */
 #include <ctype.h>
+#include <float.h>
 #include <math.h>
 #include <stdlib.h>
 #include <strings.h>
@@ -35,27 +36,36 @@ orw_status orw_draft_put_text(orw_table_draft *draft, int place, const char *cel
     const json_int_t next = (json_int_t)json_object_size(column->codes);
     *value = (float)(code ? json_integer_value(code) : next);
     if (code) return ORW_OK;
-    column->free_text = next == ORW_MOST_LEVELS || strlen(text) > ORW_COLUMN_NAME || orw_text_flaw(text);
+    column->free_text = next == ORW_MOST_LEVELS            ? "has more than 256 different texts"
+                        : strlen(text) > ORW_LONGEST_LABEL ? "has a text of more than 4000 bytes"
+                        : orw_text_flaw(text)              ? "has a text of several lines, or with control characters"
+                                                           : NULL;
     if (column->free_text || json_object_set_new(column->codes, text, json_integer(next)) == 0) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a category", draft->path);
 }
 
 /* A column's different texts, by their numbers. */
 typedef struct vocabulary {
-    int count, numbers, booleans;
-    const char *texts[ORW_MOST_LEVELS], *first_word; /* the first text that is no number */
+    int count, numbers, booleans, quantities;
+    const char *texts[ORW_MOST_LEVELS], *first_word, *first_quantity; /* a word is a text that is no number */
     float values[ORW_MOST_LEVELS];
+    bool collide; /* two numbers are the same float32 */
 } vocabulary;
 
-static void list_texts(json_t *codes, orw_decimal mark, vocabulary *found) {
+static void list_texts(const orw_typed_column *column, orw_decimal mark, vocabulary *found) {
+    json_t *codes = column->codes;
     for (void *at = json_object_iter(codes); at; at = json_object_iter_next(codes, at), found->count++) {
         const char *text = found->texts[found->count] = json_object_iter_key(at);
         double value = 0;
-        const bool number = orw_cell_read(text, mark, &value) && fabs(value) <= 1 << 24; /* longer codes stay text */
-        found->values[found->count] = number ? (float)value : 0;
+        orw_quantity quantity;
+        /* Longer codes of a declared category stay text. */
+        const bool number = orw_cell_read(text, mark, &value) && fabs(value) <= (column->declared ? 1 << 24 : FLT_MAX);
+        found->values[found->count] = number ? (float)value + 0.0f : NAN;
+        for (int k = 0; k < found->count; k++) found->collide |= found->values[k] == found->values[found->count];
         found->numbers += number;
         found->booleans += is_boolean(text);
         if (!number && !found->first_word) found->first_word = text;
+        if (!number && orw_quantity_read(text, &quantity) && !found->quantities++) found->first_quantity = text;
     }
 }
 
@@ -80,12 +90,27 @@ static json_t *make_labels(const vocabulary *found) {
     return json_incref(labels);
 }
 
+/* Of numbers, if any is not written as the table has it. */
+static orw_status keep_spellings(orw_typed_column *column, const vocabulary *found, orw_decimal mark) {
+    column->labels = json_object();
+    for (int k = 0; k < found->count; k++) {
+        const char *plain = ORW_NUMBER_TEXT(found->values[k]);
+        char *text = ORW_FORMAT("%s", found->texts[k]);
+        if (mark == ORW_COMMA) orw_number_swap_marks(text);
+        if (json_object_set_new(column->labels, plain, json_string(text)) != 0)
+            return orw_error(ORW_ERR_SYSTEM, "no memory for %d categories", found->count);
+        if (strcmp(text, plain) != 0) column->type.spellings = column->labels;
+    }
+    return ORW_OK;
+}
+
 static orw_status find_label(const orw_column_type *type, const char *text, float *value) {
     for (size_t k = 0; k < json_array_size(type->labels); k++) {
         *value = (float)k;
         if (is_same_label(text, orw_column_label(type, *value))) return ORW_OK;
     }
-    return orw_error(ORW_ERR_INPUT, "found '%s', expected one of the categories that the model is trained on", text);
+    return orw_error(ORW_ERR_INPUT, "found '%s', expected one of the categories that the model is trained on",
+                     ORW_SHORTENED(text));
 }
 
 /* Whether most rows have a text that no other row has. */
@@ -97,45 +122,60 @@ static bool is_mostly_unique(const orw_typed_column *column, int rows, const flo
     return is_mostly_distinct(column, rows) && 2 * unique > rows;
 }
 
-/* What follows the number in "12.5 mm" or "$3.20". NULL: the text is no amount, as "17.png" or "0017A". */
-static const char *unit_of(const char *text) {
-    text += strspn(text, "+-$€£¥ ");
-    const size_t length = strspn(text, "0123456789.,");
-    const bool padded = text[0] == '0' && isdigit((unsigned char)text[1]);
-    if (length == 0 || padded || text[length - 1] == '.' || strpbrk(text + length, "_-.")) return NULL;
-    return text + length + (text[length] == ' ');
-}
-
-static bool has_common_unit(const vocabulary *found) {
-    const char *first = found->first_word ? unit_of(found->first_word) : NULL;
-    int same = 0;
-    for (int k = 0; first && k < found->count; k++) {
-        const char *unit = unit_of(found->texts[k]);
-        same += unit && strcmp(unit, first) == 0;
-    }
-    return same > 1 && 2 * same > found->count;
-}
-
-static orw_status infer_kind(orw_typed_column *column, const vocabulary *found, int rows, const float *x) {
+/* Why the column is left out, to follow its name in a sentence; NULL: it is a category. */
+static const char *identifier_sign(const orw_typed_column *column, const vocabulary *found, int rows, const float *x) {
     int empty = 0;
-    for (int i = 0; i < rows && !column->free_text; i++) empty += !*found->texts[(int)x[i]];
-    const bool notes = orw_header_is_note(column->name) || empty == rows ||
-                       (2 * empty > rows && 2 * (found->count - 1) > rows - empty);
-    column->type.kind = notes || is_mostly_unique(column, rows, x) ? ORW_COLUMN_ID : ORW_COLUMN_CATEGORY;
-    if (!notes && is_mostly_distinct(column, rows) && has_common_unit(found))
+    if (orw_header_is_note(column->name)) return "seems to hold notes";
+    if (column->free_text) return column->free_text;
+    for (int i = 0; i < rows; i++) empty += !*found->texts[(int)x[i]];
+    if (2 * empty > rows && (empty == rows || 2 * (found->count - 1) > rows - empty)) return "is empty in most rows";
+    return is_mostly_unique(column, rows, x) ? "has another text in most rows" : NULL;
+}
+
+/* Numbers that the survey took for codes. */
+static void warn_of_codes(const orw_table_draft *draft, const orw_typed_column *column) {
+    const orw_survey *survey = &column->survey;
+    orw_draft_warn_of_guess(draft, column,
+                            ORW_FORMAT("has codes such as %s, and is %s",
+                                       *survey->padded ? survey->padded : survey->too_long,
+                                       column->type.kind == ORW_COLUMN_ID ? "left out" : "taken for a category"),
+                            *survey->padded ? "integer" : "real", "reads them as numbers");
+}
+
+static orw_status infer_kind(const orw_table_draft *draft, orw_typed_column *column, const vocabulary *found,
+                             const float *x) {
+    const int rows = draft->table->set.count;
+    const char *sign = identifier_sign(column, found, rows, x);
+    const bool notes = sign && !column->free_text && !is_mostly_unique(column, rows, x);
+    const bool quantities = found->quantities > 1 && 2 * (found->quantities + found->numbers) > found->count;
+    const bool one_unit = quantities && !column->survey.mixed_units;
+    column->type.kind = sign ? ORW_COLUMN_ID : ORW_COLUMN_CATEGORY;
+    if (one_unit && !notes && !orw_header_is_note(column->name) && is_mostly_distinct(column, rows))
         return orw_error(ORW_ERR_INPUT,
                          "found '%s', expected a number without its unit; data.drop leaves the column out, data.types "
-                         "can make it a category",
-                         found->first_word);
-    if (found->numbers < 2 || 2 * found->numbers <= found->count || !found->first_word) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT,
-                     "found '%s' among numbers, expected a number in every row; data.drop leaves the column out, "
-                     "data.types can make it a category",
-                     found->first_word);
+                         "can make it real or a category",
+                         found->first_quantity);
+    if (found->numbers > 1 && 2 * found->numbers > found->count && found->first_word)
+        return orw_error(ORW_ERR_INPUT,
+                         "found '%s' among numbers, expected a number in every row; data.drop leaves the column out, "
+                         "data.types can make it a category",
+                         ORW_SHORTENED(found->first_word));
+    if (column->survey.digits == rows)
+        warn_of_codes(draft, column);
+    else if (sign && column->free_text)
+        orw_draft_warn_of_guess(draft, column, ORW_FORMAT("%s, and is left out", sign), "id",
+                                "confirms that; a category needs fewer or shorter texts");
+    else if (sign)
+        orw_draft_warn_of_guess(draft, column, ORW_FORMAT("%s, and is left out", sign), "category", "keeps it");
+    else if (quantities)
+        orw_draft_warn_of_guess(
+            draft, column, ORW_FORMAT("has cells such as '%s', and is taken for a category", found->first_quantity),
+            "real", "reads them as numbers, if all have one unit");
+    return ORW_OK;
 }
 
 /* In lower case, without blanks, and without hyphens or underscores between letters. */
-static void simplify(const char *text, char simple[ORW_COLUMN_NAME + 1]) {
+static void simplify(const char *text, char simple[ORW_LONGEST_LABEL + 1]) {
     for (const char *at = text; *at; at++) {
         const bool joins = at > text && strchr("-_", *at) && isalpha((unsigned char)at[1]);
         if (*at != ' ' && !joins) *simple++ = (char)tolower((unsigned char)*at);
@@ -156,7 +196,7 @@ static bool is_typo(const char *a, const char *b) {
 
 static void warn_of_spellings(const char *path, const char *name, const vocabulary *found, int rows, const float *x) {
     enum { RARER = 10, MOST_SHOWN = 5 };
-    char one[ORW_COLUMN_NAME + 1], other[ORW_COLUMN_NAME + 1], pairs[ORW_FORMATTED] = "";
+    char one[ORW_LONGEST_LABEL + 1], other[ORW_LONGEST_LABEL + 1], pairs[ORW_FORMATTED] = "";
     int uses[ORW_MOST_LEVELS] = {0}, shown = 0;
     for (int i = 0; i < rows; i++) uses[(int)x[i]]++;
     for (int k = 0; k < found->count && shown < MOST_SHOWN; k++) {
@@ -166,8 +206,8 @@ static void warn_of_spellings(const char *path, const char *name, const vocabula
             simplify(found->texts[j], other);
             const bool rare = uses[k] <= uses[j] / RARER;
             if (strcmp(one, other) == 0 ? !rare && strlen(one) <= 2 : !rare || !is_typo(one, other)) continue;
-            orw_append(pairs, sizeof pairs, "%s'%s' beside '%s'", shown++ ? ", " : "", found->texts[k],
-                       found->texts[j]);
+            orw_append(pairs, sizeof pairs, "%s'%s' beside '%s'", shown++ ? ", " : "", ORW_SHORTENED(found->texts[k]),
+                       ORW_SHORTENED(found->texts[j]));
             break;
         }
     }
@@ -181,13 +221,15 @@ orw_status orw_category_finish(const orw_table_draft *draft, orw_typed_column *c
     const int rows = draft->table->set.count;
     orw_column_type *type = &column->type;
     vocabulary found = {0};
-    list_texts(column->codes, draft->mark, &found);
-    if (!column->declared) ORW_CALL(infer_kind(column, &found, rows, x));
+    list_texts(column, draft->mark, &found);
+    if (!column->declared) ORW_CALL(infer_kind(draft, column, &found, x));
     if (type->kind == ORW_COLUMN_ID) return ORW_OK;
     if (column->free_text || found.count == 0)
         return orw_error(ORW_ERR_INPUT, "expected at most %d categories, each one line of at most %d bytes",
-                         ORW_MOST_LEVELS, ORW_COLUMN_NAME);
-    if (!column->inherited && found.numbers < found.count) {
+                         ORW_MOST_LEVELS, ORW_LONGEST_LABEL);
+    if (!column->inherited && found.numbers == found.count && !found.collide) {
+        ORW_CALL(keep_spellings(column, &found, draft->mark));
+    } else if (!column->inherited) {
         if (found.booleans == found.count) type->kind = ORW_COLUMN_BOOLEAN;
         type->labels = column->labels = make_labels(&found);
         if (!type->labels) return orw_error(ORW_ERR_SYSTEM, "no memory for %d categories", found.count);

@@ -1,6 +1,7 @@
 /* columns.c - names and standardisation of a table's columns, as JSON:
  * {"names": [..], "mean": [..], "scale": [..], "class": NAME, "classes": [..]}, the last two where there are any.
- * Typed columns add "types" (type_text.c), the "omitted" identifiers, and the "settings" that they were made with. */
+ * Typed columns add "types" (type_text.c), the "omitted" identifiers, the "settings" that they were made with, and
+ * any "totals" (totals.h). */
 #include <float.h>
 #include <jansson.h>
 #include <math.h>
@@ -9,15 +10,22 @@
 
 #include "orw/local.h"
 #include "table.h"
+#include "totals.h"
 
 /* What the public structure has no room for stands behind it. */
 typedef struct typed_columns {
     orw_columns columns;
+    orw_totals totals;
     orw_column_type types[];
 } typed_columns;
 
 const orw_column_type *orw_columns_types(const orw_columns *columns) {
     return orw_columns_are_typed(columns) ? ((const typed_columns *)columns)->types : NULL;
+}
+
+const orw_totals *orw_columns_totals(const orw_columns *columns) {
+    static const orw_totals none;
+    return orw_columns_are_typed(columns) ? &((const typed_columns *)columns)->totals : &none;
 }
 
 bool orw_columns_are_typed(const orw_columns *columns) {
@@ -51,6 +59,20 @@ static bool take_numbers(const json_t *list, int count, double least, double *nu
     return json_array_size(list) == (size_t)count;
 }
 
+static orw_status take_totals(typed_columns *typed) {
+    const orw_columns *columns = &typed->columns;
+    orw_totals *totals = &typed->totals;
+    ORW_CALL(orw_totals_parse(json_object_get(columns->json, "totals"), columns, totals));
+    for (orw_total_part *part = totals->parts; part < totals->parts + totals->part_count; part++) {
+        part->type = &typed->types[part->column];
+        part->constant = columns->scale[part->column] == 0;
+        if (orw_column_width(part->type) > 1)
+            return orw_error(ORW_ERR_INPUT, "columns: expected numbers in column '%s', which is in a total",
+                             part->name);
+    }
+    return ORW_OK;
+}
+
 static orw_status fill(typed_columns *typed) {
     orw_columns *c = &typed->columns;
     const json_t *types = json_object_get(c->json, "types");
@@ -79,7 +101,7 @@ static orw_status fill(typed_columns *typed) {
             return orw_error(ORW_ERR_INPUT, "columns: expected a valid type for column '%s'", c->names[i]);
         c->varying += width_of(c, types ? typed->types : NULL, i);
     }
-    if (good) return ORW_OK;
+    if (good) return types ? take_totals(typed) : ORW_OK;
     return orw_error(ORW_ERR_INPUT, "columns: expected JSON with 1 to %d names, and a mean and a scale for each",
                      ORW_MOST_COLUMNS);
 }
@@ -120,29 +142,13 @@ orw_status orw_columns_make(const orw_dataset *of, const char *const *names, con
 
 void orw_columns_destroy(orw_columns **columns) {
     if (!columns || !*columns) return;
+    orw_totals_clear(&((typed_columns *)*columns)->totals);
     json_decref((*columns)->json);
     free((*columns)->names);
     free((*columns)->mean);
     free((*columns)->text);
     free(*columns);
     *columns = NULL;
-}
-
-void orw_columns_log_types(const orw_columns *columns) {
-    const orw_column_type *types = orw_columns_types(columns);
-    json_t *omitted = json_object_get(columns->json, "omitted");
-    if (!types) return;
-    orw_log("data: the columns' types (data.types corrects them, data.fix sets bounds and values):");
-    for (int c = 0; c < columns->count; c++) {
-        char text[ORW_FORMATTED] = "";
-        orw_column_type type = types[c];
-        if (columns->scale[c] == 0)
-            type = (orw_column_type){.count = 1, .values = {(float)columns->mean[c]}, .labels = type.labels};
-        orw_column_describe(&type, text, sizeof text);
-        orw_log("  %-20s %s", columns->names[c], text);
-    }
-    for (void *at = json_object_iter(omitted); at; at = json_object_iter_next(omitted, at))
-        orw_log("  %-20s id, left out", json_object_iter_key(at));
 }
 
 /* ---------------------------------------------------------------- rows and vectors ------------------------------ */
@@ -170,20 +176,38 @@ void orw_columns_standardise(const orw_columns *columns, int count, const float 
         for (int c = 0; c < columns->count; z += width_of(columns, types, c++)) encode(columns, types, c, *rows++, z);
 }
 
+/* A row that is not finite stays so. */
+static void keep_totals(const orw_columns *columns, const orw_column_type *types, const float *z, float *row) {
+    double t[ORW_MOST_COLUMNS];
+    int unmet;
+    for (int c = 0; c < columns->count; z += width_of(columns, types, c++)) {
+        if (!isfinite(row[c])) return;
+        t[c] = columns->mean[c] + (columns->scale[c] > 0 ? columns->scale[c] * (double)*z : 0);
+    }
+    if (!orw_totals_keep(orw_columns_totals(columns), t, row, &unmet))
+        orw_totals_copy_example(orw_columns_totals(columns), row);
+}
+
 void orw_columns_restore(const orw_columns *columns, int count, const float *z, float *rows) {
     const orw_column_type *types = orw_columns_types(columns);
-    for (int i = 0; i < count; i++)
-        for (int c = 0; c < columns->count; z += width_of(columns, types, c++)) *rows++ = decode(columns, types, c, z);
+    for (int i = 0; i < count; i++, z += columns->varying, rows += columns->count) {
+        const float *cell = z;
+        for (int c = 0; c < columns->count; cell += width_of(columns, types, c++))
+            rows[c] = decode(columns, types, c, cell);
+        if (orw_columns_totals(columns)->count) keep_totals(columns, types, z, rows);
+    }
 }
 
 void orw_columns_quantise(const orw_columns *columns, const float *z, size_t first, size_t width, float *out) {
     const orw_column_type *types = orw_columns_types(columns);
-    float cell[ORW_WIDEST_CODE] = {0};
+    const bool coupled = orw_columns_totals(columns)->count > 0;
+    float cell[ORW_WIDEST_CODE] = {0}, row[ORW_MOST_COLUMNS];
     size_t start = 0;
     memcpy(out, z + first, width * sizeof *out);
+    if (coupled) orw_columns_restore(columns, 1, z, row);
     for (int c = 0; types && start < first + width; c++) {
         const size_t end = start + (size_t)width_of(columns, types, c);
-        if (end > first) encode(columns, types, c, decode(columns, types, c, z + start), cell);
+        if (end > first) encode(columns, types, c, coupled ? row[c] : decode(columns, types, c, z + start), cell);
         for (size_t k = start > first ? start : first; k < end && k < first + width; k++)
             out[k - first] = cell[k - start];
         start = end;

@@ -42,6 +42,7 @@ static orw_status read_value(const orw_typed_column *column, const char *text, f
     if (!column->declared && type->whole && type->min == 0 && type->max == 1 && *value > 1)
         return refuse(type, text, "0 or 1");
     if (unseen) orw_warn("data.fix: %s is not among the levels of column '%s' in the table", text, column->name);
+    if (unseen && type->spellings) json_object_set_new(type->spellings, ORW_NUMBER_TEXT(*value), json_string(text));
     return ORW_OK;
 }
 
@@ -114,7 +115,7 @@ static bool is_far(const orw_column_type *type, float bound) {
            (bound < type->min - width || bound > type->max + width);
 }
 
-orw_status orw_constraint_apply(orw_typed_column *column) {
+orw_status orw_constraint_apply(const orw_table_draft *draft, orw_typed_column *column) {
     const orw_constraint *asked = &column->constraint;
     orw_column_type type = column->type;
     if (!narrow(&type, asked)) {
@@ -123,6 +124,11 @@ orw_status orw_constraint_apply(orw_typed_column *column) {
         return refuse(&column->type, bounds,
                       asked->count ? "bounds that include its fixed value"
                                    : "LOW..HIGH with a valid value between them");
+    }
+    if (type.kind == ORW_COLUMN_LEVELS && !column->declared && !asked->count) {
+        char *matter = ORW_FORMAT("is taken for levels, so the bounds of data.fix only choose ");
+        orw_column_describe_values(&type, matter, ORW_FORMATTED);
+        orw_draft_warn_of_guess(draft, column, matter, "real", "allows any number between the bounds");
     }
     const float least = type.count ? type.values[0] : type.min,
                 most = type.count ? type.values[type.count - 1] : type.max;

@@ -56,6 +56,10 @@ bool orw_header_fit(orw_rows *row, int columns) {
 static const char known_units[] = "mm|cm|km|nm|um|µm|μm|ft|inch|kg|mg|lb|lbf|ms|sec|kN|MN|Nm|kNm|Pa|kPa|MPa|GPa|bar|"
                                   "psi|ksi|Hz|kHz|MHz|GHz|rpm|deg|rad|°|°C|degC|kW|kJ|kWh|eV|mV|kV|mA|Ohm|mol|ml|dB";
 
+bool orw_header_is_unit(const char *word) {
+    return orw_is_choice(known_units, word);
+}
+
 bool orw_header_is_units(const orw_rows *row) {
     static const char also_names[] = "m|s|g|h|t|l|N|K|V|A|W|J|in|min|%|1|-";
     int filled = 0, units = 0;

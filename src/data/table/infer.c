@@ -64,8 +64,8 @@ void orw_column_infer(int count, const float *x, orw_column_type *type) {
 bool orw_column_set_domain(int count, const float *x, orw_column_type *type) {
     const statistics found = statistics_of(count, x);
     type->whole = type->kind == ORW_COLUMN_INTEGER || (type->kind != ORW_COLUMN_REAL && found.whole);
-    type->min = type->whole ? roundf(x[0]) : x[0];
-    type->max = type->whole ? roundf(x[count - 1]) : x[count - 1];
+    type->min = type->whole ? roundf(x[0]) + 0.0f : x[0];
+    type->max = type->whole ? roundf(x[count - 1]) + 0.0f : x[count - 1];
     if (type->kind < ORW_COLUMN_LEVELS) return true;
     if (found.distinct > ORW_MOST_LEVELS) return false;
     for (int i = 0; i < count; i++)
@@ -86,17 +86,25 @@ static bool names_identifier(const char *name) {
     if (last > text && orw_word_among(last, "no|nr|num|number|index|code"))
         text[last - text - (last[-1] == ' ')] = '\0';
     return orw_word_among(text, "no|nr|index|idx|row|run|trial|test|case|sample|specimen|design|experiment|mix|part|"
-                                "serial|batch|lot|order|unnamed: 0");
+                                "serial|batch|lot|order|entry|record|unnamed: 0");
 }
 
-bool orw_column_is_identifier(const char *name, bool first_column, int count, const float *x, const float *sorted) {
+const char *orw_column_identifier_sign(const char *name, bool first_column, int count, const float *x,
+                                       const float *sorted, bool *likely) {
     enum { FEWEST_ROWS = 10, LEAST_SERIAL = 1000 };
     const statistics found = statistics_of(count, sorted);
+    const bool rises = memcmp(x, sorted, (size_t)count * sizeof *x) == 0;
+    *likely = false;
     for (int i = 0; i < count; i++)
-        if (x[i] != floorf(x[i]) || x[i] < 0) return false;
-    /* Long serial numbers collide in float32. */
-    if (names_identifier(name)) return 2 * found.distinct > count || !found.whole;
-    if (sorted[0] > 1 && sorted[0] < LEAST_SERIAL) return false; /* a sweep, such as 17 to 46 teeth */
-    const bool consecutive = count >= FEWEST_ROWS && found.distinct == count && found.span == count;
-    return consecutive && (first_column || memcmp(x, sorted, (size_t)count * sizeof *x) == 0);
+        if (x[i] != floorf(x[i]) || x[i] < 0) return NULL;
+    if (names_identifier(name) && found.distinct > 1) {
+        /* A few rows may be repeated, and long serial numbers collide in float32. */
+        *likely = found.distinct > (rises ? 0.5 : 0.9) * count || !found.whole;
+        return "has the name of an identifier";
+    }
+    if (count < FEWEST_ROWS || found.distinct < count || found.span > 2 * count) return NULL;
+    const bool sweep = sorted[0] > 1 && sorted[0] < LEAST_SERIAL; /* such as 17 to 46 teeth */
+    /* Failed experiments leave gaps when they are deleted. */
+    *likely = !sweep && (found.span == count ? first_column || rises : rises && found.span <= 1.25 * count);
+    return rises || first_column || found.span == count ? "seems to number the rows" : NULL;
 }

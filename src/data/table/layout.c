@@ -73,12 +73,16 @@ static size_t count_digits(const char *cell) {
     return count;
 }
 
-/* The digits in numeric cells, over the rows that this delimiter splits. */
+/* The digits in numeric cells, over the rows that this delimiter splits. Units keep a blank from winning by them. */
 static size_t merit_of(head *h, char separator) {
     size_t digits = 0;
+    orw_quantity quantity;
     for (rewind_head(h, separator); orw_layout_next(&h->row, 0);)
         for (int c = 0; c < h->row.count && h->row.count > 1 && !h->row.comment; c++)
-            if (orw_is_number_or_percentage(h->row.cells[c])) digits += count_digits(h->row.cells[c]);
+            if (orw_is_number_or_percentage(h->row.cells[c]))
+                digits += count_digits(h->row.cells[c]);
+            else if (separator != ' ' && orw_quantity_read(h->row.cells[c], &quantity))
+                digits += count_digits(quantity.number);
     return digits;
 }
 

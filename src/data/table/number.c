@@ -1,4 +1,5 @@
 /* number.c - numbers as spreadsheets and programs write them: -1,234.5  −1.234,5  1 234,5  1'234.5  1.5E+03  1.5D3. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -75,4 +76,27 @@ bool orw_cell_read(const char *cell, orw_decimal mark, double *value) {
 
 bool orw_is_number_or_percentage(const char *cell) {
     return orw_cell_read(cell, ORW_POINT, NULL) || orw_cell_read(cell, ORW_COMMA, NULL);
+}
+
+char *orw_number_swap_marks(char *text) {
+    for (char *at = text; (at = strpbrk(at, ".,")); at++) *at = *at == '.' ? ',' : '.';
+    return text;
+}
+
+/* With more digits than float32 has only where the value has them: a constant stays as it was typed. */
+char *orw_number_text(double value, char text[ORW_REAL_CHARACTERS + 1]) {
+    const size_t size = ORW_REAL_CHARACTERS + 1;
+    const bool single = (double)(float)value == value;
+    if (isnan(value))
+        snprintf(text, size, "nan");
+    else if (single && fabs(value) < 1e15 && value == floor(value))
+        snprintf(text, size, "%.0f", value);
+    else if (!single)
+        orw_real_text(value, text);
+    else
+        for (int digits = 6; digits <= 9; digits++) {
+            snprintf(text, size, "%.*g", digits, value);
+            if ((float)strtod(text, NULL) == (float)value) break;
+        }
+    return text;
 }

@@ -83,13 +83,13 @@ static const char *score_column(const orw_config *config) {
     return NULL;
 }
 
-/* `scored` may be NULL. */
-static orw_status open_as(const char *name, const orw_config *config, const orw_columns *known, orw_dataset **dataset,
-                          orw_score_list *scored) {
+/* `guesses` and `scored` may be NULL. */
+static orw_status open_as(const char *name, const orw_config *config, const orw_columns *known, json_t *guesses,
+                          orw_dataset **dataset, orw_score_list *scored) {
     char path[PATH_MAX];
     const char *rest = "", *inside = NULL;
     ORW_LOCAL(orw_draft_clear)
-    orw_table_draft draft = {.path = path, .config = config, .score_column = score_column(config)};
+    orw_table_draft draft = {.path = path, .config = config, .guesses = guesses, .score_column = score_column(config)};
     if (known && orw_columns_are_typed(known)) draft.known = known;
     *dataset = NULL;
     if (!orw_dataset_is(name, "table", &rest) || !*rest)
@@ -115,7 +115,7 @@ static orw_status open_as(const char *name, const orw_config *config, const orw_
 }
 
 orw_status orw_tabular_open(const char *name, const orw_config *config, orw_dataset **dataset) {
-    return open_as(name, config, NULL, dataset, NULL);
+    return orw_tabular_open_trained(name, config, NULL, dataset, NULL);
 }
 
 /* ---------------------------------------------------------------- in an experiment ------------------------------ */
@@ -144,6 +144,47 @@ static orw_status take_columns(orw_dataset *set, const orw_columns *other, const
     return orw_dataset_seal(set);
 }
 
+static bool has_columns(const orw_dataset *set, const orw_columns *columns) {
+    return set && strcmp(orw_tabular_of(set)->columns->text, columns->text) == 0;
+}
+
+/* Read as a model's columns, only the table that it has learnt gives them again. Replaces the data set if this does. */
+static bool reopen_as_trained(const char *name, const orw_config *config, const orw_columns *trained, const char *error,
+                              orw_dataset **dataset, orw_score_list *scored) {
+    ORW_LOCAL(orw_dataset_destroy) orw_dataset *earlier = NULL;
+    ORW_LOCAL(orw_score_list_clear) orw_score_list list = {0};
+    if (open_as(name, config, trained, NULL, &earlier, scored ? &list : NULL) != ORW_OK ||
+        !has_columns(earlier, trained))
+        return false;
+    char *changes = ORW_FORMAT("%s", *dataset ? "have " : "refuse the table: ");
+    if (*dataset) orw_columns_describe_changes(orw_tabular_of(*dataset)->columns, trained, changes, ORW_FORMATTED);
+    orw_warn("%s: these results keep the schema that their base model was trained with; another --out would %s%s", name,
+             changes, error);
+    orw_dataset_destroy(dataset);
+    *dataset = earlier;
+    earlier = NULL;
+    if (scored) orw_score_list_clear(scored);
+    if (scored) *scored = list;
+    list = (orw_score_list){0};
+    return true;
+}
+
+/* Another version may have guessed other types for the same table and keys. The model and the scores that were paid
+ * for depend on those, so they stay. */
+orw_status orw_tabular_open_trained(const char *name, const orw_config *config, const orw_columns *trained,
+                                    orw_dataset **dataset, orw_score_list *scored) {
+    json_auto_t *settings = orw_types_settings(config), *guesses = json_array();
+    const orw_status status = open_as(name, config, NULL, guesses, dataset, scored);
+    const char *error = ORW_FORMAT("%s", status == ORW_OK ? "" : orw_error_text());
+    const bool same_keys = trained && json_equal(settings, json_object_get(trained->json, "settings"));
+    if (same_keys && !has_columns(*dataset, trained) &&
+        reopen_as_trained(name, config, trained, error, dataset, scored))
+        return ORW_OK;
+    if (status != ORW_OK) return orw_error(status, "%s", error);
+    for (size_t k = 0; k < json_array_size(guesses); k++) orw_warn("%s", json_string_value(json_array_get(guesses, k)));
+    return ORW_OK;
+}
+
 static orw_status check_learnable(const orw_dataset *set) {
     if (set->count < FEWEST_ROWS)
         return orw_error(ORW_ERR_INPUT, "%s: found %d rows, expected at least %d to learn from", set->name, set->count,
@@ -156,24 +197,31 @@ static orw_status check_learnable(const orw_dataset *set) {
 static orw_status split(const orw_config *config, orw_images *parts) {
     const char *test = orw_config_text(config, "data.test");
     if (*test) {
-        ORW_CALL(
-            orw_blame("data.test", open_as(test, config, orw_tabular_of(parts->train)->columns, &parts->test, NULL)));
+        ORW_CALL(orw_blame("data.test",
+                           open_as(test, config, orw_tabular_of(parts->train)->columns, NULL, &parts->test, NULL)));
         return take_columns(parts->test, orw_tabular_of(parts->train)->columns, "data.set", false);
     }
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *all = parts->train;
     return orw_dataset_hold_out(all, HELD_OUT, &parts->train, &parts->test);
 }
 
-orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of, orw_dictionary *about,
-                            orw_images *parts) {
+orw_status orw_tabular_load_trained(const orw_config *config, const orw_columns *known, const char *of,
+                                    const orw_columns *trained, orw_dictionary *about, orw_images *parts) {
     orw_context *context = orw_context_of(config);
+    const char *name = orw_config_text(config, "data.set");
+    orw_score_list *scored = context ? &context->given : NULL;
     *parts = (orw_images){0};
     if (known) ORW_CALL(orw_types_check_settings(config, known, of));
-    ORW_CALL(
-        open_as(orw_config_text(config, "data.set"), config, known, &parts->train, context ? &context->given : NULL));
+    ORW_CALL(known ? open_as(name, config, known, NULL, &parts->train, scored)
+                   : orw_tabular_open_trained(name, config, trained, &parts->train, scored));
     ORW_CALL(check_learnable(parts->train));
     if (known) ORW_CALL(take_columns(parts->train, known, of, true));
     orw_dataset_tell(parts->train);
     ORW_CALL(split(config, parts));
     return orw_images_tell(parts, about);
+}
+
+orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of, orw_dictionary *about,
+                            orw_images *parts) {
+    return orw_tabular_load_trained(config, known, of, NULL, about, parts);
 }

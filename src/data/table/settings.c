@@ -10,7 +10,8 @@
 const orw_option orw_column_type_options[] = {
     {"data.types", ORW_TEXT, "", "", 0, 0, NULL,
      "of a table: auto infers the type of each column, so that samples are valid rows; COLUMN=TYPE, .. also corrects "
-     "some (real, integer, log, zeros, levels, category, boolean, id); empty: all are unbounded reals",
+     "some (real, integer, log, zeros, levels, category, boolean, id; free: part of no total); empty: all are "
+     "unbounded reals",
      STAGE},
     {"data.fix", ORW_TEXT, "", "", 0, 0, NULL,
      "of a table: columns that are fixed or bounded, such as age=28, cement=200..400, water<=180; implies data.types = "
@@ -62,6 +63,7 @@ static orw_status handle_item(orw_table_draft *draft, const char *key, char *ite
     *sign = '\0';
     ORW_CALL(orw_draft_find(draft, key, orw_text_item(item), &column));
     const char *origin = ORW_FORMAT("%s: column '%s'", key, draft->names[column]);
+    if (draft->place[column] < 0 && handle != orw_constraint_add) return ORW_OK; /* its type does not matter */
     if (draft->place[column] < 0)
         return orw_error(ORW_ERR_INPUT, "%s: is %s, expected a column that is sampled", origin,
                          draft->place[column] == ORW_CLASS ? "data.class"
@@ -87,21 +89,27 @@ static orw_status declare(orw_typed_column *column, char relation, char *value) 
     orw_column_type *type = &column->type;
     int kinds = 0;
     bool valid = relation == '=' && *value;
-    if (column->declared) return orw_error(ORW_ERR_INPUT, "found two types, expected one");
+    if (column->declared || column->unbound) return orw_error(ORW_ERR_INPUT, "found two types, expected one");
     for (char *rest = orw_text_item(ORW_FORMAT("%s", value)), *word; (word = strsep(&rest, " +"));) {
         const int kind = orw_choice_of(ORW_COLUMN_KINDS, word, strlen(word));
         if (kind >= 0) type->kind = (orw_column_kind)kind;
         kinds += kind >= 0;
         type->log = type->log || strcmp(word, "log") == 0;
         type->zeros = type->zeros || strcmp(word, "zeros") == 0;
-        valid = valid && (!*word || kind >= 0 || orw_is_choice("log|zeros", word));
+        column->unbound = column->unbound || strcmp(word, "free") == 0;
+        valid = valid && (!*word || kind >= 0 || orw_is_choice("log|zeros|free", word));
     }
-    column->declared = true;
+    column->declared = kinds || type->log || type->zeros || !column->unbound;
     if (valid && kinds <= 1 && (type->kind < ORW_COLUMN_LEVELS || !(type->log || type->zeros))) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "found '%s', expected real or integer, which log and zeros may follow, or levels, category, "
-                     "boolean or id; data.fix takes bounds and values",
+                     "boolean, id or free; data.fix takes bounds and values",
                      value);
+}
+
+orw_status orw_types_check_word(char *type) {
+    orw_typed_column column = {.name = NULL};
+    return declare(&column, '=', type);
 }
 
 static void inherit(orw_typed_column *column, const orw_columns *known) {
@@ -116,7 +124,7 @@ static void inherit(orw_typed_column *column, const orw_columns *known) {
     }
 }
 
-orw_status orw_draft_declare_types(orw_table_draft *draft, const bool *numeric) {
+orw_status orw_draft_declare_types(orw_table_draft *draft) {
     if (!draft->known && !orw_types_are_asked(draft->config)) return ORW_OK;
     draft->typed = calloc((size_t)draft->width, sizeof *draft->typed);
     if (!draft->typed) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d columns", draft->path, draft->width);
@@ -127,13 +135,16 @@ orw_status orw_draft_declare_types(orw_table_draft *draft, const bool *numeric) 
         column->name = draft->names[c];
         column->constraint.low = column->constraint.high = NAN;
         if (draft->known) inherit(column, draft->known);
-        const bool text = column->inherited  ? column->type.labels != NULL
-                          : column->declared ? column->type.kind >= ORW_COLUMN_CATEGORY
-                                             : numeric && !numeric[c];
-        if (text && numeric && !(column->codes = json_object()))
-            return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its categories", draft->path);
     }
     return ORW_OK;
+}
+
+void orw_draft_warn_of_guess(const orw_table_draft *draft, const orw_typed_column *column, const char *matter,
+                             const char *type, const char *effect) {
+    const char *quote = strpbrk(column->name, ",=") ? "\"" : "";
+    const char *warning = ORW_FORMAT("%s: column '%s' %s; %s%s%s=%s in data.types (--type) %s", draft->path,
+                                     column->name, matter, quote, column->name, quote, type, effect);
+    if (json_array_append_new(draft->guesses, json_string_nocheck(warning)) != 0) orw_warn("%s", warning);
 }
 
 orw_status orw_draft_constrain(orw_table_draft *draft) {
@@ -142,6 +153,6 @@ orw_status orw_draft_constrain(orw_table_draft *draft) {
     for (int c = 0; c < draft->table->set.channels; c++)
         if (draft->typed[c].type.constrained)
             ORW_CALL(orw_blame(ORW_FORMAT("data.fix: column '%s'", draft->typed[c].name),
-                               orw_constraint_apply(&draft->typed[c])));
+                               orw_constraint_apply(draft, &draft->typed[c])));
     return ORW_OK;
 }

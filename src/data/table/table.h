@@ -22,6 +22,11 @@ static inline const char *orw_without_guard(const char *text) {
 orw_status orw_columns_make(const orw_dataset *of, const char *const *names, const double *mean, const double *scale,
                             const char *class_column, orw_columns **columns);
 
+/* ---- schema.c */
+
+/* Appends the types and totals of typed columns that `before` does not have. */
+void orw_columns_describe_changes(const orw_columns *columns, const orw_columns *before, char *text, size_t capacity);
+
 /* ---- number.c */
 
 typedef enum orw_decimal { ORW_POINT, ORW_COMMA, ORW_EITHER } orw_decimal;
@@ -30,6 +35,28 @@ bool orw_number_read(const char *cell, orw_decimal mark, double *value);
 bool orw_is_number(const char *cell);                                  /* with either */
 bool orw_cell_read(const char *cell, orw_decimal mark, double *value); /* also a percentage: 5% is 0.05 */
 bool orw_is_number_or_percentage(const char *cell);
+char *orw_number_swap_marks(char *text); /* points and commas, in place */
+/* As files have it: with the fewest digits that read back as the same float32. */
+char *orw_number_text(double value, char text[ORW_REAL_CHARACTERS + 1]);
+#define ORW_NUMBER_TEXT(value) orw_number_text(value, (char[ORW_REAL_CHARACTERS + 1]){""})
+
+/* ---- unit.c */
+
+enum { ORW_QUANTITY_TEXT = 64 };
+typedef struct orw_quantity {
+    char number[ORW_QUANTITY_TEXT], unit[ORW_QUANTITY_TEXT];
+    bool known; /* the unit is a usual one, and unlikely to be the end of a name such as 316L */
+} orw_quantity;
+/* Is the cell a number with a unit or a currency, as "12.5 mm" or "$3.20", unlike "12.5", "17.png" or "0017A"? */
+bool orw_quantity_read(const char *cell, orw_quantity *quantity);
+
+/* ---- type_text.c, write.c */
+
+enum { ORW_SHORT_TEXT = 64 };
+char *orw_text_shortened(const char *text, char shortened[ORW_SHORT_TEXT]); /* for messages */
+#define ORW_SHORTENED(text) orw_text_shortened(text, (char[ORW_SHORT_TEXT]){""})
+void orw_cell_print(const char *text, char separator, FILE *out); /* quoted and guarded where it has to be */
+void orw_sheet_print_mark(const orw_columns *columns, FILE *out); /* the byte order mark, if they need one */
 
 /* ---- windows1252.c */
 
@@ -46,6 +73,7 @@ void orw_preamble_simplify(char *text);
  * place. False: it still has too many. */
 bool orw_header_fit(orw_rows *row, int columns);
 bool orw_header_is_note(const char *name); /* of a last column that rows may leave off */
+bool orw_header_is_unit(const char *word); /* one that is hardly ever a name */
 bool orw_header_is_units(const orw_rows *row);
 /* Does a separator seem to stand inside a name, as in "f(x,y)" or "stress, max"? The cells point into one line. */
 bool orw_header_looks_split(char *const *cells, int count);
@@ -91,14 +119,28 @@ typedef struct orw_constraint {
     float values[ORW_MOST_LEVELS]; /* ascending */
 } orw_constraint;
 
+/* What the cells of a column look like as text. */
+typedef struct orw_survey {
+    int cells, numbers, zeros, quantities;
+    int digits;                    /* cells that have nothing else */
+    bool mixed_units;              /* of the quantities */
+    orw_quantity first;            /* of them */
+    char padded[ORW_SHORT_TEXT];   /* the first of digits alone with a leading zero; "": none */
+    char too_long[ORW_SHORT_TEXT]; /* likewise, with digits that float32 loses */
+    json_t *texts;                 /* the set of the first ORW_MOST_LEVELS + 1 different numbers */
+} orw_survey;
+
 typedef struct orw_typed_column {
     const char *name;
     orw_column_type type;
     bool declared;  /* its kind is given, not inferred */
     bool inherited; /* its whole type is that of a known column */
-    json_t *codes;  /* the number of each text; NULL: it is read as numbers */
-    bool free_text; /* its texts are too many or too long for categories */
-    json_t *labels; /* owns those of the type */
+    bool unbound;   /* it is no part of a total: `free` in data.types */
+    orw_survey survey;
+    bool has_unit;         /* which is taken off its numbers */
+    json_t *codes;         /* the number of each text; NULL: it is read as numbers */
+    const char *free_text; /* why its texts cannot be categories; NULL: they can */
+    json_t *labels;        /* owns the type's labels or spellings */
     orw_constraint constraint;
 } orw_typed_column;
 
@@ -117,6 +159,8 @@ typedef struct orw_table_draft {
     orw_decimal mark;         /* once a text has been read */
     const orw_columns *known; /* typed columns that the table is read as; may be NULL */
     orw_typed_column *typed;  /* by place, with room for `width`; NULL: the columns have no types */
+    json_t *totals;           /* as totals.h describes them; NULL: none */
+    json_t *guesses;          /* collects the warnings of guesses; NULL: they are printed at once */
     const char *score_column; /* NULL: none */
     float *scores;            /* [rows]; NaN: a row has none */
 } orw_table_draft;

@@ -1,7 +1,7 @@
 /* text.c - a table in CSV or TSV, row by row.
  *
  * One decimal mark holds for the whole file. The first cell that can be read in one way only decides it; cells like
- * 1,234 wait until then. */
+ * 1,234 wait until then. With types the rows are read twice: first as text alone, to see what each column holds. */
 #include <ctype.h>
 #include <stdlib.h>
 #include <string.h>
@@ -117,6 +117,14 @@ static orw_status read_deferred(reading *r) {
         ORW_CALL(put(r, at, value));
     }
     return ORW_OK;
+}
+
+/* The number takes the place of the cell, where it stays in case it is deferred. */
+static const char *without_unit(const reading *r, int column, char *cell) {
+    const orw_table_draft *draft = r->draft;
+    orw_quantity quantity;
+    const bool has_unit = draft->typed && draft->place[column] >= 0 && draft->typed[draft->place[column]].has_unit;
+    return has_unit && orw_quantity_read(cell, &quantity) ? strcpy(cell, quantity.number) : cell;
 }
 
 static orw_status take_class(reading *r, int column, char *cell) {
@@ -240,7 +248,7 @@ static orw_status take_row(reading *r) {
         ORW_CALL(draft->place[c] == ORW_CLASS      ? take_class(r, c, cell)
                  : draft->place[c] == ORW_LEFT_OUT ? check_left_out(r, c, cell, index)
                  : holds_text(draft, c)            ? orw_draft_put_text(draft, draft->place[c], cell, r->row.line)
-                                                   : take_number(r, c, cell));
+                                                   : take_number(r, c, without_unit(r, c, cell)));
     }
     return ORW_OK;
 }
@@ -261,6 +269,36 @@ static orw_status take_header(reading *r) {
     return orw_draft_name(r->draft, row->count + layout->row_names, r->header, NULL);
 }
 
+/* `copy` is the text as it was before the header was read. */
+static orw_status survey_columns(reading *r, char *copy) {
+    orw_table_draft *draft = r->draft;
+    const orw_rows behind_header = r->row;
+    for (orw_rows_begin_with(&r->row, copy, r->layout.separator); orw_layout_next(&r->row, draft->width);) {
+        if (r->row.line < r->layout.first || is_remark(r) || is_header_again(r)) continue;
+        for (int c = 0; c < draft->width; c++)
+            if (draft->place[c] >= 0)
+                ORW_CALL(
+                    orw_survey_add(&draft->typed[draft->place[c]].survey, c < r->row.count ? r->row.cells[c] : ""));
+    }
+    r->row = behind_header;
+    for (int c = 0; c < draft->width; c++)
+        if (draft->place[c] >= 0)
+            ORW_CALL(orw_survey_finish(draft, &draft->typed[draft->place[c]], r->layout.quantities[c]));
+    return ORW_OK;
+}
+
+static orw_status find_columns(reading *r) {
+    orw_table_draft *draft = r->draft;
+    const bool typed = draft->known || orw_types_are_asked(draft->config);
+    ORW_CALL(orw_layout_find(draft->path, r->text, draft->config, typed, &r->layout));
+    ORW_LOCAL(orw_free) char *copy = strdup(typed ? r->text : "");
+    if (!copy) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to read it", draft->path);
+    orw_rows_begin_with(&r->row, r->text, r->layout.separator);
+    ORW_CALL(take_header(r));
+    ORW_CALL(orw_draft_declare_types(draft));
+    return typed ? survey_columns(r, copy) : ORW_OK;
+}
+
 orw_status orw_draft_read_text(orw_table_draft *draft) {
     ORW_LOCAL(clear) reading *r = calloc(1, sizeof *r);
     if (!r) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to read it", draft->path);
@@ -271,11 +309,7 @@ orw_status orw_draft_read_text(orw_table_draft *draft) {
     ORW_CALL(orw_text_read(draft->path, ORW_MOST_BYTES, &r->text));
     ORW_CALL(orw_text_from_windows1252(draft->path, &r->text));
     orw_preamble_simplify(r->text);
-    ORW_CALL(orw_layout_find(draft->path, r->text, draft->config, draft->known || orw_types_are_asked(draft->config),
-                             &r->layout));
-    orw_rows_begin_with(&r->row, r->text, r->layout.separator);
-    ORW_CALL(take_header(r));
-    ORW_CALL(orw_draft_declare_types(draft, r->layout.quantities));
+    ORW_CALL(find_columns(r));
     while (orw_layout_next(&r->row, draft->width)) {
         if (r->row.line < r->layout.first || is_remark(r))
             pass_over(r);

@@ -52,12 +52,32 @@ static double encode_scalar(const orw_column_type *type, double value) {
     return copysign(fmax(to_scale(type, fabs(value)) - to_scale(type, type->smallest), 0) + type->gap, value);
 }
 
-static float decode_scalar(const orw_column_type *type, double t) {
+double orw_column_unrounded(const orw_column_type *type, double t) {
     if (type->count) return type->values[(int)fmin(fmax(round(t), 0), type->count - 1)];
-    if (!type->zeros) return orw_column_nearest(type, from_scale(type, t));
-    if (fabs(t) < type->gap / 2) return 0;
-    const double magnitude = from_scale(type, fmax(fabs(t) - type->gap, 0) + to_scale(type, type->smallest));
-    return orw_column_nearest(type, copysign(magnitude, t));
+    if (!type->zeros) return from_scale(type, t);
+    return copysign(from_scale(type, fmax(fabs(t) - type->gap, 0) + to_scale(type, type->smallest)), t);
+}
+
+static float decode_scalar(const orw_column_type *type, double t) {
+    if (type->count) return (float)orw_column_unrounded(type, t);
+    return type->zeros && fabs(t) < type->gap / 2 ? 0 : orw_column_nearest(type, orw_column_unrounded(type, t));
+}
+
+double orw_column_position(const orw_column_type *type, double t) {
+    return type->count ? t : type->zeros ? 1 + t / type->gap : 0;
+}
+
+int orw_column_intervals(const orw_column_type *type) {
+    return type->count ? type->count : type->zeros ? 3 : 1;
+}
+
+bool orw_column_interval(const orw_column_type *type, int k, double *low, double *high) {
+    *low = type->count ? type->values[k] : type->min;
+    *high = type->count ? type->values[k] : type->max;
+    if (type->count || !type->zeros) return true;
+    if (k > 0) *low = fmax(*low, (k - 1) * type->smallest);
+    if (k < 2) *high = fmin(*high, (k - 1) * type->smallest);
+    return *low <= *high;
 }
 
 void orw_column_encode(const orw_column_type *type, float value, double *t) {

@@ -1,39 +1,56 @@
 /* type_text.c - a column's type in words, and as JSON: kind, whole and constrained, and then either values and
- * optionally labels, or min, max, log, smallest and gap, which is 0 without exact zeros. */
+ * optionally labels or spellings, or min, max, log, smallest and gap, which is 0 without exact zeros. */
 #include <float.h>
 #include <math.h>
 #include <string.h>
 
 #include "orw/local.h"
-#include "orw/textfile.h"
-#include "type.h"
+#include "table.h"
 
 static const char *const kind_names[] = {"real", "integer", "levels", "category", "boolean", "id"};
 
 const char *orw_column_label(const orw_column_type *type, float value) {
+    if (type->spellings) return json_string_value(json_object_get(type->spellings, ORW_NUMBER_TEXT(value)));
     return value >= 0 && value < ORW_MOST_LEVELS ? json_string_value(json_array_get(type->labels, (size_t)value))
                                                  : NULL;
+}
+
+char *orw_text_shortened(const char *text, char shortened[ORW_SHORT_TEXT]) {
+    size_t length = 0;
+    for (int next; (next = orw_text_character(text + length)) && length + (size_t)next < ORW_SHORT_TEXT - 2;)
+        length += (size_t)next;
+    snprintf(shortened, ORW_SHORT_TEXT, "%.*s%s", (int)length, text, text[length] ? ".." : "");
+    return shortened;
 }
 
 static void append_value(const orw_column_type *type, const char *before, float value, char *text, size_t capacity) {
     const char *label = orw_column_label(type, value);
     if (label)
-        orw_append(text, capacity, "%s%s", before, *label ? label : "\"\"");
+        orw_append(text, capacity, "%s%s", before, *label ? ORW_SHORTENED(label) : "\"\"");
     else
         orw_append(text, capacity, "%s%.7g", before,
                    fabsf(value) == FLT_MAX ? copysign(INFINITY, value) : (double)value);
 }
 
-void orw_column_describe(const orw_column_type *type, char *text, size_t capacity) {
-    enum { SHOWN = 20 };
+void orw_column_describe_kind(const orw_column_type *type, char *text, size_t capacity) {
     orw_append(text, capacity, "%s%s%s", type->count == 1 ? "fixed" : kind_names[type->kind], type->log ? " log" : "",
                type->zeros ? " zeros" : "");
+}
+
+void orw_column_describe_values(const orw_column_type *type, char *text, size_t capacity) {
+    enum { SHOWN = 20 };
     for (int k = 0; k < type->count && k < SHOWN; k++)
-        append_value(type, k ? "|" : " ", type->values[k], text, capacity);
+        append_value(type, k ? "|" : "", type->values[k], text, capacity);
     if (type->count > SHOWN) orw_append(text, capacity, " and %d more", type->count - SHOWN);
     if (type->count) return;
-    append_value(type, " ", type->min, text, capacity);
+    append_value(type, "", type->min, text, capacity);
     append_value(type, "..", type->max, text, capacity);
+}
+
+void orw_column_describe(const orw_column_type *type, char *text, size_t capacity) {
+    orw_column_describe_kind(type, text, capacity);
+    orw_append(text, capacity, " ");
+    orw_column_describe_values(type, text, capacity);
 }
 
 json_t *orw_column_to_json(const orw_column_type *type) {
@@ -44,8 +61,8 @@ json_t *orw_column_to_json(const orw_column_type *type) {
     json_auto_t *values = json_array();
     for (int k = 0; k < type->count; k++)
         if (json_array_append_new(values, json_real(type->values[k])) != 0) return NULL;
-    return json_pack("{ss sb sb sO sO*}", "kind", kind_names[type->kind], "whole", type->whole, "constrained",
-                     type->constrained, "values", values, "labels", type->labels);
+    return json_pack("{ss sb sb sO sO* sO*}", "kind", kind_names[type->kind], "whole", type->whole, "constrained",
+                     type->constrained, "values", values, "labels", type->labels, "spellings", type->spellings);
 }
 
 static bool read_range(json_t *json, orw_column_type *type) {
@@ -64,6 +81,12 @@ static bool read_range(json_t *json, orw_column_type *type) {
 static bool read_values(const json_t *json, orw_column_type *type) {
     const json_t *values = json_object_get(json, "values");
     type->labels = json_object_get(json, "labels");
+    type->spellings = json_object_get(json, "spellings");
+    for (void *at = json_object_iter(type->spellings); at; at = json_object_iter_next(type->spellings, at)) {
+        const char *spelling = json_string_value(json_object_iter_value(at));
+        if (type->labels || !spelling || !orw_is_number_or_percentage(spelling) || orw_text_flaw(spelling))
+            return false;
+    }
     if (json_array_size(values) > ORW_MOST_LEVELS || json_array_size(type->labels) > ORW_MOST_LEVELS) return false;
     for (size_t k = 0; k < json_array_size(type->labels); k++) {
         const char *label = json_string_value(json_array_get(type->labels, k));

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 
 #include "orw/local.h"
+#include "totals.h"
 
 static float *cell_at(const orw_tabular *table, int row, int column) {
     return table->rows + (size_t)row * (size_t)table->set.channels + (size_t)column;
@@ -29,6 +30,23 @@ static int compare_floats(const void *a, const void *b) {
     return (*(const float *)a > *(const float *)b) - (*(const float *)a < *(const float *)b);
 }
 
+static void infer_from_numbers(orw_table_draft *draft, int c, const float *x, const float *sorted) {
+    orw_typed_column *column = &draft->typed[c];
+    const int rows = draft->table->set.count;
+    bool is_identifier;
+    const char *sign = orw_column_identifier_sign(column->name, c == 0, rows, x, sorted, &is_identifier);
+    if (is_identifier) {
+        column->type.kind = ORW_COLUMN_ID;
+        orw_draft_warn_of_guess(draft, column, ORW_FORMAT("%s, and is left out", sign), "integer", "keeps it");
+        return;
+    }
+    if (sign)
+        orw_draft_warn_of_guess(draft, column, ORW_FORMAT("%s, but is sampled like the others", sign), "id",
+                                "leaves it out");
+    orw_column_infer(rows, sorted, &column->type);
+    if (column->type.kind == ORW_COLUMN_LEVELS) orw_survey_warn_of_levels(draft, column);
+}
+
 /* x has room for two columns. */
 static orw_status find_type(orw_table_draft *draft, int c, float *x) {
     orw_typed_column *column = &draft->typed[c];
@@ -36,25 +54,28 @@ static orw_status find_type(orw_table_draft *draft, int c, float *x) {
     const int rows = draft->table->set.count;
     get_column(draft->table, c, x);
     if (column->codes) ORW_CALL(orw_category_finish(draft, column, x));
-    for (int i = 0; i < rows && type->kind == ORW_COLUMN_INTEGER; i++) x[i] = roundf(x[i]) + 0.0f;
-    if (!column->codes) forget_changed_scores(draft, c, x);
     set_column(draft->table, c, x);
     if (column->inherited || type->kind == ORW_COLUMN_ID) return ORW_OK;
     float *sorted = memcpy(x + rows, x, (size_t)rows * sizeof *x);
     qsort(sorted, (size_t)rows, sizeof *sorted, compare_floats);
-    if (!column->declared && !column->codes) {
-        if (orw_column_is_identifier(column->name, c == 0, rows, x, sorted)) {
-            type->kind = ORW_COLUMN_ID;
-            return ORW_OK;
-        }
-        orw_column_infer(rows, sorted, type);
-    }
+    if (!column->declared && !column->codes) infer_from_numbers(draft, c, x, sorted);
+    if (type->kind == ORW_COLUMN_ID) return ORW_OK;
     const int most = type->kind == ORW_COLUMN_BOOLEAN ? 2 : ORW_MOST_LEVELS;
     if (!orw_column_set_domain(rows, sorted, type) || type->count > most)
         return orw_error(ORW_ERR_INPUT, "found more than %d values, expected fewer for its type in data.types", most);
     if (!type->log || type->min >= 0) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "found %g, expected no negative number on a log scale (data.types)",
                      (double)type->min);
+}
+
+static void round_integers(orw_table_draft *draft, float *x) {
+    for (int c = 0; c < draft->table->set.channels; c++) {
+        if (draft->typed[c].type.kind != ORW_COLUMN_INTEGER) continue;
+        get_column(draft->table, c, x);
+        for (int i = 0; i < draft->table->set.count; i++) x[i] = roundf(x[i]) + 0.0f;
+        forget_changed_scores(draft, c, x);
+        set_column(draft->table, c, x);
+    }
 }
 
 /* ---------------------------------------------------------------- constraints ----------------------------------- */
@@ -94,6 +115,56 @@ static void enforce(const orw_column_type *type, int c, int rows, float *x) {
     for (int i = 0; i < rows && constant && bounded; i++) x[i] = random_value(type, i, c);
 }
 
+static void enforce_constraints(orw_table_draft *draft, float *x) {
+    for (int c = 0; c < draft->table->set.channels; c++) {
+        if (!draft->typed[c].type.constrained) continue;
+        get_column(draft->table, c, x);
+        enforce(&draft->typed[c].type, c, draft->table->set.count, x);
+        forget_changed_scores(draft, c, x);
+        set_column(draft->table, c, x);
+    }
+}
+
+/* ---------------------------------------------------------------- totals ---------------------------------------- */
+
+static orw_status refuse_total(const orw_table_draft *draft, const orw_totals *totals, int unmet) {
+    const orw_total *total = &totals->total[unmet];
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: found %s in every row, expected bounds and values that allow it; widen them in data.fix, or "
+                     "lift the total with %s=free in data.types",
+                     draft->path, ORW_TOTAL_TEXT(total), total->parts[0].name);
+}
+
+/* Moves the rows that rounding or data.fix has changed back to the totals. One that cannot be moved becomes like the
+ * example. */
+static orw_status enforce_totals(orw_table_draft *draft, float *x) {
+    orw_tabular *table = draft->table;
+    ORW_LOCAL(orw_totals_clear) orw_totals totals = {0};
+    ORW_LOCAL(orw_free) double *t = calloc((size_t)table->set.channels, sizeof *t);
+    if (!t) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a row", draft->path);
+    ORW_CALL(orw_blame(draft->path, orw_totals_parse(draft->totals, table->columns, &totals)));
+    for (orw_total_part *part = totals.parts; part < totals.parts + totals.part_count; part++) {
+        double mean, scale;
+        get_column(table, part->column, x);
+        orw_column_fit(&draft->typed[part->column].type, table->set.count, x, &mean, &scale);
+        part->type = &draft->typed[part->column].type;
+    }
+    int example = -1, unmet = 0;
+    for (int i = 0; i < table->set.count; i++) {
+        float *row = cell_at(table, i, 0);
+        for (const orw_total_part *part = totals.parts; part < totals.parts + totals.part_count; part++)
+            orw_column_encode(part->type, row[part->column], &t[part->column]);
+        if (!orw_totals_hold(&totals, row)) draft->scores[i] = NAN;
+        if ((orw_totals_hold(&totals, row) || orw_totals_keep(&totals, t, row, &unmet)) && example < 0) example = i;
+    }
+    if (example < 0) return refuse_total(draft, &totals, unmet);
+    if (!orw_totals_set_example(&totals, cell_at(table, example, 0)))
+        return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its totals", draft->path);
+    for (int i = 0; i < table->set.count; i++)
+        if (!orw_totals_hold(&totals, cell_at(table, i, 0))) orw_totals_copy_example(&totals, cell_at(table, i, 0));
+    return ORW_OK;
+}
+
 /* ---------------------------------------------------------------- the new columns ------------------------------- */
 
 static void remove_identifiers(orw_table_draft *draft, int kept) {
@@ -114,9 +185,6 @@ static bool add_column(orw_table_draft *draft, int c, float *x, json_t *json) {
     if (column->type.kind == ORW_COLUMN_ID)
         return json_object_set_new(json_object_get(json, "omitted"), column->name, json_true()) == 0;
     get_column(draft->table, c, x);
-    if (column->type.constrained) enforce(&column->type, c, rows, x);
-    forget_changed_scores(draft, c, x);
-    set_column(draft->table, c, x);
     orw_column_fit(&column->type, rows, x, &mean, &scale);
     if (scale == 0 && plain->scale[c] == 0 && (float)plain->mean[c] == x[0]) mean = plain->mean[c]; /* all its digits */
     return json_array_append_new(json_object_get(json, "names"), json_string(column->name)) == 0 &&
@@ -130,6 +198,7 @@ static orw_status replace_columns(orw_table_draft *draft, float *x) {
     json_auto_t *json = json_pack("{s[] s[] s[] s[] s{} so}", "names", "mean", "scale", "types", "omitted", "settings",
                                   orw_types_settings(draft->config));
     bool good = json_object_update_missing(json, table->columns->json) == 0;
+    if (draft->totals) good = good && json_object_set(json, "totals", draft->totals) == 0;
     for (int c = 0; c < table->set.channels && good; c++) good = add_column(draft, c, x, json);
     ORW_LOCAL(orw_free) char *text = good ? json_dumps(json, JSON_COMPACT) : NULL;
     if (!text) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its columns", draft->path);
@@ -149,10 +218,14 @@ orw_status orw_draft_apply_types(orw_table_draft *draft) {
     if (!x) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for a column", draft->path);
     for (int c = 0; c < table->set.channels; c++)
         ORW_CALL(orw_blame(ORW_FORMAT("%s: column '%s'", draft->path, draft->typed[c].name), find_type(draft, c, x)));
+    ORW_CALL(orw_draft_find_totals(draft));
+    round_integers(draft, x);
     ORW_CALL(orw_draft_constrain(draft));
     orw_draft_warn(draft);
     for (int c = 0; c < table->set.channels; c++)
         if (draft->typed[c].type.constrained) select_rows(table, draft->scores, c, &draft->typed[c].type);
+    enforce_constraints(draft, x);
+    if (draft->totals) ORW_CALL(enforce_totals(draft, x));
     ORW_CALL(replace_columns(draft, x));
     if (table->set.count < rows)
         orw_log("data: %s: data.fix selects %d of %d rows", table->set.name, table->set.count, rows);

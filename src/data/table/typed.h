@@ -10,17 +10,28 @@ bool orw_types_are_asked(const orw_config *config);
 /* The keys as JSON, which a model keeps; and whether they agree with those of the model that the key `of` names. */
 json_t *orw_types_settings(const orw_config *config);
 orw_status orw_types_check_settings(const orw_config *config, const orw_columns *known, const char *of);
-/* Makes draft->typed, if types are asked for or known, once the columns have names. numeric[width] says which of them
- * mostly hold numbers; NULL: the file holds no text. */
-orw_status orw_draft_declare_types(orw_table_draft *draft, const bool *numeric);
+orw_status orw_types_check_word(char *type); /* what follows COLUMN= in data.types */
+/* Makes draft->typed, if types are asked for or known, once the columns have names. */
+orw_status orw_draft_declare_types(orw_table_draft *draft);
 /* Narrows the columns' types by data.fix. */
 orw_status orw_draft_constrain(orw_table_draft *draft);
+
+/* For a column whose type was guessed: what is the matter with it, and the `type` that would do what is said next. */
+void orw_draft_warn_of_guess(const orw_table_draft *draft, const orw_typed_column *column, const char *matter,
+                             const char *type, const char *effect);
+
+/* ---- survey.c: all cells of a text are seen before any becomes a number */
+
+orw_status orw_survey_add(orw_survey *survey, const char *cell);
+/* Decides whether a column is read as text, as numbers, or as numbers with a unit. `numeric`: it is mostly numbers. */
+orw_status orw_survey_finish(const orw_table_draft *draft, orw_typed_column *column, bool numeric);
+void orw_survey_warn_of_levels(const orw_table_draft *draft, const orw_typed_column *column); /* 3.1 beside 3.10 */
 
 /* ---- constraint.c */
 
 /* Records one item of data.fix. `relation` is '=', or '<' and '>' for <= and >=. */
 orw_status orw_constraint_add(orw_typed_column *column, char relation, char *value);
-orw_status orw_constraint_apply(orw_typed_column *column);
+orw_status orw_constraint_apply(const orw_table_draft *draft, orw_typed_column *column);
 
 /* ---- category.c: columns of text */
 
@@ -28,6 +39,11 @@ orw_status orw_constraint_apply(orw_typed_column *column);
 orw_status orw_draft_put_text(orw_table_draft *draft, int place, const char *cell, int line);
 /* Decides the kind of such a column, and renumbers its x[rows] in the order of the labels. */
 orw_status orw_category_finish(const orw_table_draft *draft, orw_typed_column *column, float *x);
+
+/* ---- totals_find.c */
+
+/* Sets draft->totals, once the columns have their types and before any row is changed. */
+orw_status orw_draft_find_totals(orw_table_draft *draft);
 
 /* ---- typed.c */
 

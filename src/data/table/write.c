@@ -6,7 +6,7 @@
 #include "orw/local.h"
 #include "table.h"
 
-static void print_text(const char *text, char separator, FILE *out) {
+void orw_cell_print(const char *text, char separator, FILE *out) {
     const bool quoted = strchr(text, separator) || strchr(text, '"') || *text == '#';
     if (quoted) fputc('"', out);
     if (*text && strchr(ORW_FORMULA_SIGNS, *text) && !orw_number_read(text, ORW_POINT, NULL)) fputc('\'', out);
@@ -17,22 +17,16 @@ static void print_text(const char *text, char separator, FILE *out) {
     if (quoted) fputc('"', out);
 }
 
-/* With more digits than float32 has only where the value has them: a constant stays as it was typed. */
 static void print_number(double value, char decimal, FILE *out) {
-    char text[ORW_REAL_CHARACTERS + 1] = "nan";
-    const bool single = (double)(float)value == value;
-    if (single && fabs(value) < 1e15 && value == floor(value))
-        snprintf(text, sizeof text, "%.0f", value);
-    else if (!single && !isnan(value))
-        orw_real_text(value, text);
-    else
-        for (int digits = 6; digits <= 9 && single; digits++) {
-            snprintf(text, sizeof text, "%.*g", digits, value);
-            if ((float)strtod(text, NULL) == (float)value) break;
-        }
-    char *point = strchr(text, '.');
+    char *text = ORW_NUMBER_TEXT(value), *point = strchr(text, '.');
     if (point) *point = decimal;
     fputs(text, out);
+}
+
+/* A spelling is kept with a decimal point. */
+static void print_label(const orw_column_type *type, const char *label, char separator, char decimal, FILE *out) {
+    const bool converted = type->spellings && decimal == ',';
+    orw_cell_print(converted ? orw_number_swap_marks(ORW_FORMAT("%s", label)) : label, separator, out);
 }
 
 /* Ours gives way to a column of the user's. */
@@ -44,17 +38,17 @@ static void print_own_name(const orw_columns *columns, const char *name, char se
         strcat(unique, "_"); /* no name is longer than ORW_COLUMN_NAME */
         c = -1;
     }
-    print_text(unique, separator, out);
+    orw_cell_print(unique, separator, out);
 }
 
 static void print_header(const orw_sheet *sheet, char separator, FILE *out) {
     const orw_columns *columns = sheet->columns;
     for (int c = 0; c < columns->count; c++) {
         if (c) fputc(separator, out);
-        print_text(columns->names[c], separator, out);
+        orw_cell_print(columns->names[c], separator, out);
     }
     if (sheet->classes) fputc(separator, out);
-    if (sheet->classes && columns->class_column) print_text(columns->class_column, separator, out);
+    if (sheet->classes && columns->class_column) orw_cell_print(columns->class_column, separator, out);
     if (sheet->classes && !columns->class_column) print_own_name(columns, "class", separator, out);
     for (int e = 0; e < sheet->extras; e++) {
         fputc(separator, out);
@@ -67,7 +61,7 @@ static void print_header(const orw_sheet *sheet, char separator, FILE *out) {
 static void print_class(const orw_columns *columns, float number, char separator, FILE *out) {
     fputc(separator, out);
     if (number >= 0 && number < (float)columns->classes)
-        print_text(columns->class_names[(int)number], separator, out);
+        orw_cell_print(columns->class_names[(int)number], separator, out);
     else if (number >= 0)
         fprintf(out, "%.0f", (double)number);
 }
@@ -83,7 +77,7 @@ void orw_sheet_print(const orw_sheet *sheet, char separator, char decimal, FILE 
             if (c) fputc(separator, out);
             const char *label = types ? orw_column_label(&types[c], row[c]) : NULL;
             if (label)
-                print_text(label, separator, out);
+                print_label(&types[c], label, separator, decimal, out);
             else
                 print_number(constant ? columns->mean[c] : (double)row[c], decimal, out);
         }
@@ -106,9 +100,10 @@ bool orw_sheet_takes(const char *path) {
 }
 
 /* Excel takes a file for UTF-8 only by its byte order mark; other readers are spared it where nothing needs it. */
-static bool is_ascii(const char *text) {
+void orw_sheet_print_mark(const orw_columns *columns, FILE *out) {
+    const char *text = columns->text;
     while (*text && (unsigned char)*text < 0x80) text++;
-    return !*text;
+    if (*text) fputs("\xef\xbb\xbf", out);
 }
 
 orw_status orw_sheet_write(const orw_sheet *sheet, const char *path, bool decimal_comma) {
@@ -118,7 +113,7 @@ orw_status orw_sheet_write(const orw_sheet *sheet, const char *path, bool decima
     ORW_LOCAL(orw_free) char *text = NULL;
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
-    if (out && !is_ascii(sheet->columns->text)) fputs("\xef\xbb\xbf", out);
+    if (out) orw_sheet_print_mark(sheet->columns, out);
     if (out)
         orw_sheet_print(sheet,
                         ends_with(path, ".tsv") ? '\t'
