@@ -1,0 +1,80 @@
+/* schema.c - saves the schema of a table where its user can correct it, and takes the corrections. */
+#include "schema.h"
+
+#include <string.h>
+
+#include "orw/latent.h"
+#include "orw/store.h"
+
+static const char *value_of(const tune_settings *settings, const char *key) {
+    const char *value = orw_dictionary_get(settings->keys, key);
+    return value ? value : "";
+}
+
+/* A given model brings its own types. */
+static bool has_schema(const tune_settings *settings) {
+    return settings->table && (*value_of(settings, "data.types") || *value_of(settings, "data.fix")) &&
+           !*value_of(settings, "base.init") && !*value_of(settings, "pretrain.start");
+}
+
+/* NULL: --out has none yet, or the run will refuse it. */
+static orw_network *load_base_model(const tune_request *request, const tune_settings *settings) {
+    const char *path = ORW_FORMAT("%s/%s/base/model.h5", request->out, value_of(settings, "experiment.name"));
+    orw_network *base = NULL;
+    ORW_LOCAL(orw_free) float *values = NULL;
+    return orw_file_exists(path) && orw_model_load(path, &base, &values, NULL) == ORW_OK ? base : NULL;
+}
+
+/* As the run will. */
+static orw_status open_table(const tune_settings *settings, const orw_network *base, bool quiet, orw_dataset **table) {
+    ORW_LOCAL(orw_config_destroy) orw_config *config = NULL;
+    ORW_CALL(
+        orw_config_create(&config, (const orw_option *const[]){orw_tabular_options, orw_column_type_options, NULL}));
+    for (int i = 0; i < orw_dictionary_size(settings->keys); i++) {
+        const char *key, *value;
+        orw_dictionary_at(settings->keys, i, &key, &value);
+        if (orw_config_has(config, key)) ORW_CALL(orw_config_set(config, ORW_FORMAT("%s=%s", key, value)));
+    }
+    orw_log_enable(!quiet);
+    const orw_status status = orw_tabular_open_trained(value_of(settings, "data.set"), config,
+                                                       base ? orw_network_columns(base) : NULL, table, NULL);
+    if (status == ORW_OK) orw_dataset_tell(*table);
+    orw_log_enable(true);
+    return status;
+}
+
+/* Results depend on the words of data.types. Words that only confirm a guess must not start them again, so the base
+ * model's take their place, as long as those give its columns. */
+static orw_status keep_confirmed_types(const tune_request *request, tune_settings *settings) {
+    ORW_LOCAL(orw_network_destroy) orw_network *base = load_base_model(request, settings);
+    ORW_LOCAL(orw_dataset_destroy) orw_dataset *as_asked = NULL, *as_before = NULL;
+    const orw_columns *trained = base ? orw_network_columns(base) : NULL;
+    const char *asked = ORW_FORMAT("%s", value_of(settings, "data.types"));
+    if (!trained || open_table(settings, base, true, &as_asked) != ORW_OK) return ORW_OK;
+    const char *before = orw_columns_confirmed_types(orw_tabular_of(as_asked)->columns, trained);
+    if (!before || strcmp(before, asked) == 0) return ORW_OK;
+    ORW_CALL(orw_dictionary_set(settings->keys, "data.types", "%s", before));
+    const bool same = open_table(settings, base, true, &as_before) == ORW_OK &&
+                      strcmp(orw_tabular_of(as_before)->columns->text, trained->text) == 0;
+    return same ? ORW_OK : orw_dictionary_set(settings->keys, "data.types", "%s", asked);
+}
+
+orw_status orw_tune_read_schema(const tune_request *request, tune_settings *settings,
+                                orw_schema_corrections *corrections) {
+    if (!has_schema(settings)) return ORW_OK;
+    ORW_CALL(orw_schema_read(ORW_FORMAT("%s/schema.csv", request->out), value_of(settings, "data.types"), corrections));
+    if (corrections->types) ORW_CALL(orw_dictionary_set(settings->keys, "data.types", "%s", corrections->types));
+    return keep_confirmed_types(request, settings);
+}
+
+orw_status orw_tune_write_schema(const tune_request *request, const tune_settings *settings,
+                                 const orw_schema_corrections *corrections) {
+    const char *path = ORW_FORMAT("%s/schema.csv", request->out);
+    if (!has_schema(settings)) return ORW_OK;
+    ORW_LOCAL(orw_network_destroy) orw_network *base = load_base_model(request, settings);
+    ORW_LOCAL(orw_dataset_destroy) orw_dataset *table = NULL;
+    ORW_CALL(open_table(settings, base, !request->prepare, &table));
+    ORW_CALL(orw_schema_write(path, orw_tabular_of(table)->columns, corrections));
+    orw_log("%s has the columns' types; to correct one, change it there and repeat this command", path);
+    return ORW_OK;
+}
