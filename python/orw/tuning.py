@@ -17,6 +17,7 @@ from pathlib import Path
 
 import pandas as pd
 
+from .frames import Schema
 from .parts import Parts, digest
 
 HEADING = '"""Written by orw.tune: the function that it was given, pickled."""\n'
@@ -27,6 +28,7 @@ import sys
 
 sys.path[:0] = os.environ.get("ORW_PYTHON_PATH", "").split(os.pathsep)
 function = pickle.loads({pickled!r})
+restore = pickle.loads({restore!r})
 
 
 def modules_needed():
@@ -34,7 +36,7 @@ def modules_needed():
 
 
 def reward(table: "pandas.DataFrame"):
-    return function(table)
+    return function(restore(table))
 '''
 
 
@@ -64,7 +66,7 @@ def digest_of_own_modules() -> str:
     return total.hexdigest()
 
 
-def reward_module(function: Callable[[pd.DataFrame], object]) -> str:
+def reward_module(function: Callable[[pd.DataFrame], object], schema: Schema | None = None) -> str:
     import cloudpickle  # reading results does not need it
 
     try:
@@ -78,7 +80,8 @@ def reward_module(function: Callable[[pd.DataFrame], object]) -> str:
         digests, modules = {"the function's pickle": digest(pickled)}, set(sys.modules)
     names = {name for name in modules if all(word.isidentifier() and not keyword.iskeyword(word) for word in name.split("."))}
     return REWARD_MODULE.format(parts="".join(f"# part {value} {name}\n" for name, value in digests.items()),
-                                modules=", ".join(sorted(names | {"pickle"})), pickled=pickled)
+                                modules=", ".join(sorted(names | {"pickle"})), pickled=pickled,
+                                restore=(schema or Schema(pd.DataFrame(), {})).pickled_restore())
 
 
 def is_stored_without_parts(path: Path, module: str) -> bool:
@@ -134,18 +137,17 @@ def quoted(value: object) -> str:
     return '"' + value.replace('"', '""') + '"' if isinstance(value, str) else str(value)
 
 
-def constraint(column: object, value: object) -> str:
+def constraint(column: str, value: object) -> str:
     if isinstance(value, tuple):
         low, high = value
         bounds = f"<={high}" if low is None else f">={low}" if high is None else f"={low}..{high}"
-        return quoted(str(column)) + bounds
-    return quoted(str(column)) + "=" + "|".join(map(quoted, value if isinstance(value, list) else [value]))
+        return quoted(column) + bounds
+    return quoted(column) + "=" + "|".join(map(quoted, value if isinstance(value, list) else [value]))
 
 
-def column_options(frame: pd.DataFrame, fix: Mapping[str, object], types: Mapping[str, str]) -> Iterator[str]:
-    categorical = {column: "category" for column in frame.select_dtypes("category")}
-    yield from (f"--type={quoted(str(column))}={kind}" for column, kind in {**categorical, **types}.items())
-    yield from (f"--fix={constraint(column, value)}" for column, value in fix.items())
+def column_options(schema: Schema, fix: Mapping[str, object]) -> Iterator[str]:
+    yield from (f"--type={quoted(column)}={kind}" for column, kind in schema.types.items())
+    yield from (f"--fix={constraint(column, value)}" for column, value in schema.constraints(fix).items())
 
 
 def with_arguments(message: str) -> str:
@@ -176,17 +178,6 @@ def run(command: list[str], quiet: bool) -> None:
         raise TuneError(error or f"orw tune ended with status {process.returncode}; the same call resumes it")
 
 
-def read_best(path: Path, frame: pd.DataFrame) -> pd.DataFrame:
-    texts = frame.select_dtypes(exclude=["number", "bool"])
-    best = pd.read_csv(path, keep_default_na=False, dtype={str(column): str for column in texts})
-    # A name or text that begins like a formula is written with an apostrophe in front.
-    best = best.rename(columns={f"{prefix}{column}": column for prefix in ("'", "") for column in frame})
-    for column in texts.columns.intersection(best.columns):
-        values = {f"{prefix}{str(value).strip()}": value for prefix in ("'", "") for value in frame[column].dropna().unique()}
-        best[column] = [values.get(text, text or None) for text in best[column]]
-    return best
-
-
 def tune(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], calls: int = 500, *,
          out: str | os.PathLike[str] = "results/tune", minimise: bool = False, fix: Mapping[str, object] | None = None,
          types: Mapping[str, str] | None = None, scores: str | None = None, alpha: float | None = None, seed: int = 1,
@@ -200,18 +191,21 @@ def tune(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], calls:
     If the function, a variable or a module that it uses has changed, a warning names it, and `keep_scores` keeps the scores in use."""
     if not isinstance(frame, pd.DataFrame) or not callable(function):
         raise TypeError(f"found {type(frame).__name__} and {type(function).__name__}, expected a DataFrame and a function")
-    program, module = find_program(), reward_module(function)
+    schema = Schema(frame, types or {})
+    program, module = find_program(), reward_module(function, schema)
+    for warning in schema.warnings():
+        print(warning)
     options = {"out": os.fspath(out), "calls": calls, "scores": scores, "alpha": alpha, "seed": seed, "jobs": jobs}
     keys = {"python.interpreter": sys.executable, "data.header": 1, "data.decimal": "point", **(settings or {})}
     with contextlib.ExitStack() as call:
         with writing_inputs(Path(out), call) as inputs:
-            keep_scores = keep_scores or is_stored_without_parts(inputs / "pickled_reward.py", module)
+            keep_scores = keep_scores or not schema.has_numbers_among_texts() and is_stored_without_parts(inputs / "pickled_reward.py", module)
             (inputs / "pickled_reward.py").write_text(module, encoding="utf-8")
-            frame.to_csv(inputs / "table.csv", index=False)
+            schema.write(frame, inputs / "table.csv")
         switches = {"--minimise": minimise, "--keep-scores": keep_scores, "--allow-change": allow_change}
         run([program, "tune", f"table:{inputs / 'table.csv'}", f'python:"{inputs / "pickled_reward.py"}"',
              *(f"--{name}={value}" for name, value in options.items() if value is not None),
-             *(switch for switch, given in switches.items() if given), *column_options(frame, fix or {}, types or {}),
+             *(switch for switch, given in switches.items() if given), *column_options(schema, fix or {}),
              *(f"--drop={column}" for column in ([drop] if isinstance(drop, str) else drop)),
              *(f"--set={key}={str(value).lower() if isinstance(value, bool) else value}" for key, value in keys.items())], quiet)
-        return read_best(Path(out) / "best.csv", frame)
+        return schema.read_best(Path(out) / "best.csv")

@@ -8,6 +8,7 @@
 #include "orw/private/driver.h"
 #include "orw/private/job_table.h"
 #include "orw/store.h"
+#include "schema.h"
 #include "tune.h"
 
 static const char usage[] =
@@ -23,7 +24,7 @@ static const char usage[] =
     "  --alpha A            a fixed strength of the regulariser; a larger one stays nearer the base model\n"
     "  --seed S             the seed of fine-tuning (default 1)\n"
     "  --fix CONSTRAINT     fix or bound a column: age=28, cement=200..400, 'water<=180'; may be repeated\n"
-    "  --type COLUMN=TYPE   correct a column's type: real, integer, log, levels, category, id; may be repeated\n"
+    "  --type COLUMN=TYPE   correct a column's type: real, integer, log, levels, category, id, free; may be repeated\n"
     "  --scores COLUMN      this column has the rewards of the table's own rows\n"
     "  --drop COLUMN        leave a column out, such as another measured result; may be repeated\n"
     "  --control            repeat the run without the reward, for as many calls again; the last lines compare the "
@@ -182,13 +183,16 @@ static int tune(const tune_request *request, tune_settings *settings) {
         return orw_cli_status(orw_error(ORW_ERR_INPUT, "orw tune: found no --out, expected a folder for the results"));
     tune_run run = {.orw = orw};
     ORW_LOCAL(orw_tune_unlock) int lock = -1;
+    ORW_LOCAL(orw_schema_corrections_clear) orw_schema_corrections corrections = {0};
     orw_status chosen = orw_tune_lock(request->out, false, &lock);
     if (chosen == ORW_OK) chosen = orw_tune_choose_settings(request, settings);
     if (chosen == ORW_OK) chosen = orw_tune_check_out(request, settings);
+    if (chosen == ORW_OK) chosen = orw_tune_read_schema(request, settings, &corrections);
     int status = chosen == ORW_STOPPED ? ORW_EXIT_STOPPED : orw_cli_status(chosen);
     if (status == 0) status = find_run(request, settings, &run);
     if (status == 0 && !run.complete && !run.resumed) status = find_shorter_run(request, settings, &run);
     if (status == 0) status = orw_cli_status(orw_tune_lock(request->out, true, &lock));
+    if (status == 0) status = orw_cli_status(orw_tune_write_schema(request, settings, &corrections));
     if (status == 0 && !run.complete) print_cost(request, settings, &run);
     if (status == 0 && run.complete && run.control_left)
         orw_log("cost: at most %ld reward calls for the control, and as much time as the finished run",
