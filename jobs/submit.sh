@@ -48,6 +48,8 @@ Options
   --run NAME         only this group of runs, or GROUP/NAME
   --control          add each run's control, the same fine-tuning without a reward
   --extend           continue finished runs that have been given more rounds or calls
+  --keep-scores      a reward that has changed still gives the same scores: stored ones stay in use
+  --allow-change     continue interrupted runs although their settings have changed
   --partition NAME   instead of site.conf's
   --ranks N          ranks of one job instead of site.conf's
   --version          version and commit
@@ -91,7 +93,7 @@ parse_arguments() {
         case $argument in
             --help | -h) usage || exit 2; exit 0 ;;
             --version) print_version "$me" || exit 2; exit 0 ;;
-            --control | --extend) options+=("$argument"); continue ;;
+            --control | --extend | --keep-scores | --allow-change) options+=("$argument"); continue ;;
             --dry-run) dry=yes; continue ;;
             --*=*) value=${argument#*=}; argument=${argument%%=*} ;;
             --only | --out | --set | --run | --partition | --ranks)
