@@ -52,6 +52,7 @@ like "$err" 'at round 12' "a larger budget continues the run"
 run readme digits-latent "$small --minimise --calls 700 --jobs 1"
 is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 638" "the budget covers the earlier evaluation and a round that a kill has wasted"
 is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
+unlike "$(summary results)" report.html "and is not named among the results"
 
 folder=tune/runs/orw-alpha0.1-seed1
 extend() { "$@" run results/mine/tune.conf --out results/mine --extend --set "finetune.call_limit=$limit"; }

@@ -1,6 +1,7 @@
 /* outputs.c - puts what most users want at the top of the results of `orw tune`. */
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "orw/private/driver.h"
 #include "orw/store.h"
@@ -48,13 +49,23 @@ static int write_images(const char *out, const tune_run *run) {
     return status != 0 ? status : orw_cli_status(write_sheet(ORW_FORMAT("%s/before-after.png", out), run));
 }
 
-int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, const tune_run *run) {
+static bool is_on_path(const char *program) {
+    for (const char *at = getenv("PATH"); at && *at; at += strcspn(at, ":"), at += *at == ':')
+        if (access(ORW_FORMAT("%.*s/%s", (int)strcspn(at, ":"), at, program), X_OK) == 0) return true;
+    return false;
+}
+
+int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, tune_run *run) {
     int status = copy_result(run, "policy.h5", request->out, "policy.h5");
     if (status == 0) status = settings->table ? write_designs(request->out, run) : write_images(request->out, run);
     if (status != 0) return status;
+    if (!is_on_path("gnuplot")) { /* as on many compute nodes */
+        orw_warn("report.html needs gnuplot; where that is installed, `orw report %s` writes it", request->out);
+        return 0;
+    }
     status = RUN_ORW(run, "report", request->out, "--quiet");
     if (status == ORW_EXIT_STOPPED) return status;
-    /* Compute nodes often lack gnuplot. */
-    if (status != 0) orw_warn("report.html is not up to date; `orw report %s` tries again", request->out);
+    if (status != 0) orw_warn("report.html could not be written; `orw report %s` tries again", request->out);
+    run->reported = status == 0;
     return 0;
 }

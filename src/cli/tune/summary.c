@@ -140,7 +140,8 @@ orw_status orw_tune_print_summary(const tune_request *request, const tune_settin
     ORW_CALL(print_diversity("diversity", "the", run->folder));
     ORW_CALL(print_calls(settings, run));
     if (*run->control) ORW_CALL(print_control(run, &after, sign));
-    printf("%-15s%s/%s, beside policy.h5, samples.h5 and report.html\n", "results", request->out,
-           settings->table ? "best.csv" : "before-after.png");
+    printf("%-15s%s/%s, beside policy.h5%s\n", "results", request->out,
+           settings->table ? "best.csv" : "before-after.png",
+           run->reported ? ", samples.h5 and report.html" : " and samples.h5");
     return ORW_OK;
 }

@@ -38,6 +38,7 @@ typedef struct tune_run {
     bool complete;
     bool control_left; /* the control is not complete */
     bool resumed;      /* it starts from a checkpoint, or from the end of a shorter run */
+    bool reported;     /* report.html is up to date */
     orw_cost cost;     /* of the jobs that are not complete; 0 seconds: unknown */
 } tune_run;
 
@@ -56,7 +57,7 @@ orw_status orw_tune_lock(const char *out, bool create, int *lock);
 void orw_tune_unlock(int *lock);
 
 /* outputs.c: the files at the top of --out. Returns an exit status, and has printed any error. */
-int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, const tune_run *run);
+int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, tune_run *run);
 
 /* summary.c: what the run has achieved, on standard output. */
 orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run);
