@@ -6,6 +6,7 @@
 
 #include "finetune.h"
 #include "orw/local.h"
+#include "orw/private/allocation.h"
 
 /* The scoring of a batch by those of its rewards that take pieces of one size. */
 typedef struct scoring {
@@ -70,8 +71,7 @@ static orw_status is_check_due(const orw_sample_set *set, bool *due) {
     *due = false;
     for (int p = 0; p < set->batch->parts && !pace->rewards_checked; p++) *due = *due || is_users(set, p);
     if (!*due) return ORW_OK;
-    const bool beside_other_runs = getenv("ORW_LOCAL_RANK") || getenv("SLURM_ARRAY_TASK_ID");
-    *due = (orw_comm_size(pace->comm) > 1 || beside_other_runs) && orw_samples_done(set, ORW_ROW_SCORED) == 0;
+    *due = (orw_comm_size(pace->comm) > 1 || orw_task_has_other_runs()) && orw_samples_done(set, ORW_ROW_SCORED) == 0;
     ORW_CALL(orw_comm_broadcast(pace->comm, due, sizeof *due));
     pace->rewards_checked = *due;
     return ORW_OK;

@@ -1,10 +1,10 @@
 /* tune.c - `orw tune`: fine-tunes a model, a folder of pictures or a table for a reward, without any settings. */
 #include <errno.h>
-#include <sched.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
+#include "orw/private/allocation.h"
 #include "orw/private/driver.h"
 #include "orw/private/job_table.h"
 #include "orw/store.h"
@@ -34,11 +34,6 @@ static const char usage[] =
     "  --jobs N             use N cores (default: all)\n"
     "  --prepare            print the cost and write tune.conf, for `orw submit`; run nothing\n"
     "  --set KEY=VALUE      override any key; may be repeated\n";
-
-static int available_cores(void) {
-    cpu_set_t cores;
-    return sched_getaffinity(0, sizeof cores, &cores) == 0 ? CPU_COUNT(&cores) : 1;
-}
 
 enum { SWITCHES = 3 };
 
@@ -204,7 +199,7 @@ static int tune(const tune_request *request, tune_settings *settings) {
 }
 
 int orw_cli_tune(int argc, char **argv) {
-    tune_request request = {.jobs = available_cores()};
+    tune_request request = {.jobs = orw_allocation_cores()};
     const orw_cli_option options[] = {{"--out", ORW_CLI_TEXT, &request.out, 0, 0},
                                       {"--calls", ORW_CLI_INT, &request.calls, 1, 1000000000},
                                       {"--minimise", ORW_CLI_SWITCH, &request.minimise, 0, 0},
