@@ -20,11 +20,12 @@ struct orw_minibatch {
     float *x1, *weight, *common_weight;
 };
 
-/* The sum of what the three squared errors of an entry are multiplied by: (w - b), b and alpha. */
+/* An entry's gradient is w - b times that of its error, plus terms that hold v in place, whose weights are w and alpha.
+ * For weights that are not negative this is max(w, b) + alpha. */
 static double importance(const orw_batch *pool, double alpha, int i) {
     if (pool->left_out[i]) return 0;
-    const double b = pool->common_weight[i];
-    return fabs(pool->weight[i] - b) + fabs(b) + alpha;
+    const double w = pool->weight[i], b = pool->common_weight[i];
+    return fabs(w - b) + fmin(fabs(w), fabs(b)) + alpha;
 }
 
 /* Systematic sampling (Madow 1949), prompt after prompt: an entry or a prompt that is due n times comes floor(n) or
@@ -47,11 +48,16 @@ void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, in
     for (k = 0; k < count; k++) factor[k] = total > 0 ? (float)(step / importance(pool, alpha, chosen[k])) : 0;
 }
 
+/* These regress every sample with weight 1, whatever its reward. */
+static bool has_unit_weight(const orw_method *method) {
+    return method->loss == orw_method_nft.loss || method->loss == orw_method_ram.loss;
+}
+
 static orw_status check(const orw_method *method, const orw_plan *plan, int count, bool replays) {
-    if (!orw_method_is_weighted_flow(method))
+    if (!orw_method_is_weighted_flow(method) && (replays || !has_unit_weight(method)))
         return orw_error(ORW_ERR_INPUT,
                          "finetune.minibatch: found %d with the method %s; expected 0, or a method with the "
-                         "paper's loss, such as orw, offline or raft",
+                         "paper's loss, such as orw, offline or raft, or without finetune.replay nft or ram",
                          count, method->name);
     if (method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0)
         return orw_error(ORW_ERR_INPUT,
@@ -140,7 +146,8 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
             minibatch->factor[k] = (float)pool->plan.batch / (float)minibatch->count;
         return;
     }
-    orw_choose_by_weight(pool, state->method.alpha, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen,
+    const double held = state->method.alpha + has_unit_weight(&state->method);
+    orw_choose_by_weight(pool, held, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen,
                          minibatch->factor);
     /* The engine divides by the batch, and the loss is a mean over the pool. */
     const float share = (float)state->batch->plan.batch / (float)pool->plan.batch;

@@ -43,7 +43,7 @@ static orw_tensor *loss(const orw_method *self, orw_terms *terms) {
     orw_tensor *plus = mixed_error(terms, beta), *minus = mixed_error(terms, -beta);
     if (!plus || !minus) return NULL;
     float *bad = orw_tape_scratch(tape, (size_t)plus->shape[0] * sizeof *bad);
-    for (int i = 0; bad && i < plus->shape[0]; i++) bad[i] = present && present[i] == 0 ? 0 : 1 - good[i];
+    for (int i = 0; bad && i < plus->shape[0]; i++) bad[i] = (present ? present[i] : 1) - good[i];
     orw_tensor *flow = orw_add(tape, orw_weighted_sum(tape, plus, good), orw_weighted_sum(tape, minus, bad));
     return orw_plus_distance(self, terms, flow);
 }

@@ -25,10 +25,14 @@ static orw_tensor *loss(const orw_method *self, orw_terms *terms) {
     orw_tensor *target = orw_stop(tape, orw_terms_v_ref(terms));
     if (!v || !u || !target) return NULL;
     const size_t count = orw_tensor_count(v), width = count / (size_t)v->shape[0];
-    for (size_t i = 0; i < count; i++)
-        target->data[i] += orw_terms_weight(terms)[i / width] * (u->data[i] - v->data[i]);
+    const float *present = orw_terms_present(terms);
+    for (size_t i = 0; i < count / width; i++) {
+        /* In a minibatch the weight includes what the sample counts. */
+        const float R = orw_terms_weight(terms)[i] / (present && present[i] > 0 ? present[i] : 1);
+        for (size_t k = i * width; k < (i + 1) * width; k++) target->data[k] += R * (u->data[k] - v->data[k]);
+    }
     orw_tensor *e = orw_squared_error(tape, orw_terms_v(terms), target);
-    return orw_plus_distance(self, terms, orw_weighted_sum(tape, e, orw_terms_present(terms)));
+    return orw_plus_distance(self, terms, orw_weighted_sum(tape, e, present));
 }
 
 const orw_method orw_method_ram = {

@@ -31,7 +31,7 @@ static void test_choice(void) {
     }
     for (int i = 0; i < POOL; i++) off = fmax(off, fabs(counts[i] - !left_out[i]));
     ok(off < 2e-3, "over all offsets every sample counts once, and one that is left out never (off by %.1e)", off);
-    ok(fewest == 1 && most == 2, "a prompt that is due 1.85 times comes %d or %d times", fewest, most);
+    ok(fewest == 2 && most == 3, "a prompt that is due 2.06 times comes %d or %d times", fewest, most);
     memset(weight, 0, sizeof weight);
     memset(common, 0, sizeof common);
     orw_choose_by_weight(&pool, 0, 0.5, TAKEN, chosen, factor);
@@ -77,17 +77,21 @@ static void test_end(fixture *self, const char *variate, double alpha) {
 }
 
 /* At a rate of 0 both runs have the same samples and the same v. */
-static void test_loss(fixture *self) {
+static void test_loss(fixture *self, const char *method, double tolerance) {
+    char name[2][32];
+    for (int i = 0; i < 2; i++) snprintf(name[i], sizeof name[i], "loss-%s-%d", method, i);
+    fixture_set(self, "finetune.minibatch=32");
     fixture_set(self, "finetune.rate=0");
     fixture_set(self, "finetune.rounds=1");
     fixture_set(self, "finetune.updates_per_round=400");
     fixture_set(self, "evaluate.count=2");
-    const bool part = finetune(self, "loss-part", "orw", 1, true) == ORW_OK;
+    const bool part = finetune(self, name[0], method, 1, true) == ORW_OK;
     fixture_set(self, "finetune.minibatch=0");
-    const bool whole = finetune(self, "loss-whole", "orw", 1, true) == ORW_OK;
-    const double ratio = fixture_result(self, "loss-part", "metrics", "loss_flow", -1) /
-                         fixture_result(self, "loss-whole", "metrics", "loss_flow", -1);
-    ok(part && whole && fabs(ratio - 1) < 0.03, "the loss that is logged is the whole batch's (ratio %.3f)", ratio);
+    const bool whole = finetune(self, name[1], method, 1, true) == ORW_OK;
+    const double ratio = fixture_result(self, name[0], "metrics", "loss_flow", -1) /
+                         fixture_result(self, name[1], "metrics", "loss_flow", -1);
+    ok(part && whole && fabs(ratio - 1) < tolerance, "%s: the loss that is logged is the whole batch's (ratio %.3f)",
+       method, ratio);
 }
 
 static void refused(fixture *self, const char *setting, const char *method, const char *words) {
@@ -111,7 +115,9 @@ static void tests(fixture *self) {
     test_end(self, "weight.control_variate=1", 0);
     test_end(self, "weight.control_variate=0", 2);
     test_end(self, "weight.control_variate=0", 0);
-    test_loss(self);
+    test_loss(self, "orw", 0.03);
+    test_loss(self, "nft", 0.03);
+    test_loss(self, "ram", 0.1); /* its loss has the squared advantage, and is noisier */
     refused(self, "finetune.minibatch=3", "orw", "a multiple of parallel.shards = 2");
     refused(self, "finetune.minibatch=258", "orw", "up to finetune.batch = 256");
     refused(self, "finetune.minibatch=4", "awm", "with the method awm");
