@@ -7,8 +7,10 @@
 #include "cli.h"
 #include "diffusers.h"
 #include "images.h"
+#include "orw/flow.h"
 #include "orw/imported.h"
 #include "orw/labels.h"
+#include "orw/local.h"
 #include "orw/private/blend.h"
 
 static const char usage[] =
@@ -24,6 +26,7 @@ static const char usage[] =
     "The weights are the ones that the suite samples from: model.h5 and policy.h5 hold moving averages (pretrain.ema,\n"
     "behaviour.ema), unless these keys were 0. The prompts of orw condition become class labels, in their order from "
     "0.\n"
+    "A policy of finetune.blend_until is distilled into one network, which takes as long as drawing 25 samples.\n"
     "\n"
     "  --adapters     of a model with low-rank adapters (LoRA) these alone, in diffusers' names; alpha/rank\n"
     "                 is multiplied into them, so they have their strength whether or not a reader looks for alpha\n"
@@ -101,6 +104,36 @@ static orw_status merge(orw_network **network, float **values) {
     return ORW_OK;
 }
 
+/* One network in place of a blended pair. Rough samples suffice, since they only say where the two are compared. */
+static orw_status unblend(orw_network **network, float **values) {
+    enum { COUNT = 24, PIECE = 4, STEPS = 6 };
+    int height, width, channels, labels[COUNT];
+    orw_solver solver;
+    orw_network_shape(*network, &height, &width, &channels);
+    const size_t D = (size_t)height * (size_t)width * (size_t)channels;
+    const int classes = orw_network_condition_width(*network) ? orw_network_condition_values(*network) : 0;
+    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
+    ORW_LOCAL(orw_free) float *x = malloc(COUNT * D * sizeof *x);
+    if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", COUNT);
+    orw_stream stream = orw_stream_open(0, ORW_PURPOSE_DRAW, 0, 0);
+    orw_stream_normals(&stream, x, COUNT * D);
+    for (int i = 0; i < COUNT; i++) labels[i] = (int)((int64_t)i * classes / COUNT);
+    ORW_CALL(orw_tape_create(&tape));
+    ORW_CALL(orw_solver_parse("abm", STEPS, &solver));
+    for (int i = 0; i < COUNT; i += PIECE)
+        ORW_CALL(orw_solve(&(orw_field){*network, *values}, tape, &solver, PIECE, x + (size_t)i * D,
+                           classes ? labels + i : NULL, NULL));
+    orw_network *plain = NULL;
+    float *plain_values = NULL;
+    ORW_CALL(orw_network_unblend(*network, *values, &(orw_blend_samples){COUNT, x, classes ? labels : NULL}, &plain,
+                                 &plain_values));
+    free(*values);
+    orw_network_destroy(network);
+    *network = plain;
+    *values = plain_values;
+    return ORW_OK;
+}
+
 static orw_status write_files(const request *r, const orw_network *network, const float *values,
                               const orw_dictionary *metadata) {
     if (wants_folder(r)) return orw_pipeline_save(r->out, network, values, metadata);
@@ -120,7 +153,6 @@ static orw_status export_weights(const request *r) {
         return orw_error(ORW_ERR_INPUT, "%s: not together with %s", r->adapters ? "--adapters" : "--peft",
                          r->merge ? "--merge" : "--peft");
     ORW_CALL(orw_model_load_on(r->path, r->base, &network, &values, digest));
-    ORW_TRY(status, orw_network_check_exportable(network, r->path), done);
     ORW_TRY(status, check_adapters(r, network), done);
     ORW_TRY(status, orw_dictionary_create(&provenance), done);
     ORW_TRY(status, orw_dictionary_create(&metadata), done);
@@ -128,6 +160,8 @@ static orw_status export_weights(const request *r) {
     ORW_TRY(status, describe(provenance, digest, metadata), done);
     const bool merges = r->merge || orw_network_has_texts(network);
     if (merges) ORW_TRY(status, merge(&network, &values), done);
+    const bool blended = orw_network_blend_until(network) > 0;
+    if (blended) ORW_TRY(status, orw_blame(r->path, unblend(&network, &values)), done);
     ORW_TRY(status, write_files(r, network, values, metadata), done);
     if (r->adapters || r->peft)
         printf("%s: adapters of rank %d, of the model with digest %s\n", r->out, orw_network_adapter_rank(network),
@@ -135,7 +169,10 @@ static orw_status export_weights(const request *r) {
     else
         printf("%s: %s, %d tensors, %zu parameters, %s %s\n", r->out, orw_network_kind(network),
                orw_network_parameter_count(network), orw_network_numel(network),
-               merges ? "merged from digest" : "digest", digest);
+               blended  ? "distilled from digest"
+               : merges ? "merged from digest"
+                        : "digest",
+               digest);
 done:
     orw_dictionary_destroy(&metadata);
     orw_dictionary_destroy(&provenance);

@@ -119,7 +119,8 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"weight.target_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
      "choose tau in each round so that the effective sample size of the weights is this share of the batch, whatever "
-     "the reward's scale; try 0.7. Weights then have mean 1, and weight.tau only matters if it is 0, for no reward; with "
+     "the reward's scale; try 0.7. Weights then have mean 1, and weight.tau only matters if it is 0, for no reward; "
+     "with "
      "a weight.control_variate of 1 or more the weights then go to random samples. 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.target_distance", ORW_REAL, "", "0", 0, 1e9, NULL,
@@ -136,7 +137,7 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.blend_until", ORW_REAL, "", "0", 0, 1, NULL,
      "diffusion models only: before this t the policy is v_ref + (t / blend_until)^2 (v - v_ref), so that the "
-     "optimiser's noise does not tint the samples; try 0.1. Such a policy cannot be exported. 0: off",
+     "optimiser's noise does not tint the samples; try 0.1. 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.solver_steps", ORW_INT, "steps", "0", 0, 10000, NULL,
      "solver steps for the training samples; evaluations keep solver.steps. Fewer steps need the control variate, "

@@ -102,6 +102,10 @@ int orw_network_add_positions(orw_network *network, const char *name, int extent
 /* A parameter of another network, under PREFIXname; not trained. */
 void orw_network_add_frozen(orw_network *network, const char *prefix, const orw_parameter *other);
 
+/* The described network, with the numbers of each parameter that `from` has under the same name and size. */
+orw_status orw_network_remake(const orw_network *from, const float *values, const orw_dictionary *description,
+                              orw_network **made, float **made_values);
+
 /* ---- class labels of a U-Net (labels.c) ---- */
 
 #define ORW_LABEL_KEYS    "text_width", "text_length", "text_encoder"

@@ -23,23 +23,6 @@ static float *numbers(const orw_network *network, const float *values, const cha
     return orw_parameter_data(&network->parameter[orw_network_find(network, name)], values);
 }
 
-/* The described network, with the numbers of each parameter that `from` has under the same name and size. */
-static orw_status remake(const orw_network *from, const float *values, const orw_dictionary *description,
-                         orw_network **made, float **made_values) {
-    ORW_CALL(orw_network_create(description, made));
-    *made_values = orw_network_values(*made);
-    if (!*made_values) {
-        orw_network_destroy(made);
-        return orw_error(ORW_ERR_SYSTEM, "no memory for a model of %zu parameters", from->size);
-    }
-    for (const orw_parameter *p = (*made)->parameter; p < (*made)->parameter + (*made)->parameters; p++) {
-        const int i = orw_network_find(from, p->name);
-        if (i >= 0 && from->parameter[i].count == p->count)
-            orw_parameter_read(&from->parameter[i], values, 0, p->count, orw_parameter_data(p, *made_values));
-    }
-    return ORW_OK;
-}
-
 static orw_status check_texts(const orw_network *network, const orw_text_vectors *texts) {
     const size_t width = (size_t)texts->width;
     if (orw_network_has_texts(network)) {
@@ -90,7 +73,7 @@ orw_status orw_network_give_texts(const orw_network *network, const float *value
     int length;
     ORW_CALL(orw_dictionary_int(description, "text_length", texts->length, &length));
     ORW_CALL(orw_dictionary_set(description, "text_length", "%d", length));
-    ORW_CALL(remake(network, values, description, given, given_values));
+    ORW_CALL(orw_network_remake(network, values, description, given, given_values));
     float *centre = numbers(*given, *given_values, ORW_TEXTS_CENTRE);
     if (!orw_network_has_texts(network)) find_centre(texts, centre);
     standardise(texts, centre, length, numbers(*given, *given_values, ORW_TEXTS_VECTORS));
@@ -115,7 +98,7 @@ orw_status orw_network_fold_texts(const orw_network *network, const float *value
     ORW_CALL(orw_dictionary_add(description, network->description));
     static const char *const keys[] = {ORW_LABEL_KEYS};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) orw_dictionary_remove(description, keys[i]);
-    ORW_CALL(remake(network, values, description, plain, plain_values));
+    ORW_CALL(orw_network_remake(network, values, description, plain, plain_values));
     const int first = orw_network_find(network, ORW_TEXTS_VECTORS); /* the table stands in its place */
     fold(network, values, &(*plain)->parameter[first], *plain_values);
     if (network->blend_until > 0)

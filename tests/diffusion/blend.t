@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# blend.t - a policy of finetune.blend_until is resumed, moved, sampled and fine-tuned again; export says why it cannot be.
+# blend.t - a policy of finetune.blend_until is resumed, moved, sampled and fine-tuned again; export makes one network of it.
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
 cp -r "$ORW_ROOT/tests/diffusion/noise" model
@@ -39,10 +39,17 @@ rm -r model whole halves
 "$orw" sample moved.h5 there.npy --count 2 --solver abm 2> log && cmp here.npy there.npy
 report $? "it draws the same without its run and its base model"
 
+"$orw" sample moved.h5 default.npy --count 2 2> log && "$orw" sample moved.h5 named.npy --count 2 --solver abm --steps 5 2> log &&
+    cmp default.npy named.npy
+report $? "and by default with the solver of its evaluations"
+"$orw" sample moved.h5 other.h5 --count 2 --solver euler 2> log
+like "$("$orw" info other.h5)" 'solver.steps  *8$' "whose steps another solver does not get"
+
 for target in exported/ exported.safetensors; do
-    fails 'finetune.blend_until = 0' "export to $target names the setting that allows it" "$orw" export-weights moved.h5 $target
+    run "$orw" export-weights moved.h5 $target
+    like "$status $out" '^0 .*distilled' "it is exported to $target"
 done
-is "$(echo exported*)" 'exported*' "and writes nothing"
+is "$("$orw" info exported | cut -d, -f 2,3)" "$("$orw" info "$ORW_ROOT/tests/diffusion/noise" | cut -d, -f 2,3)" "with the base model's tensors alone"
 
 run tune --out again --set base.init=./moved.h5
 is "$status" 0 "it can be a base model $err"

@@ -92,6 +92,38 @@ static void check_texts(orw_tape *tape, const orw_field fields[3]) {
     for (int i = 0; i < 4; i++) free(given[i].values), orw_network_destroy(&network[i]);
 }
 
+static double distance_near_noise(orw_tape *tape, orw_field one, orw_field other) {
+    static const float early[B] = {0.01f, 0.02f, 0.03f, 0.04f, 0.05f};
+    float v[B * D], w[B * D];
+    double sum = 0;
+    if (!run(one.network, tape, one.values, B, x, early, labels, v) ||
+        !run(other.network, tape, other.values, B, x, early, labels, w))
+        abort();
+    for (int i = 0; i < B * D; i++) sum += pow((v[i] - w[i]) * early[i / D], 2);
+    return sqrt(sum);
+}
+
+/* The networks differ in their last layer alone, and nearly all fitted times are blended, so the fit undoes that. */
+static void check_unblend(orw_tape *tape, orw_field reference) {
+    ORW_LOCAL(orw_network_destroy) orw_network *blended = NULL;
+    ORW_LOCAL(orw_network_destroy) orw_network *plain = NULL;
+    ORW_LOCAL(orw_free) float *tuned = orw_network_values(reference.network);
+    ORW_LOCAL(orw_free) float *values = NULL;
+    const orw_parameter *last =
+        orw_network_parameter(reference.network, orw_network_find(reference.network, "conv_out.weight"));
+    memcpy(tuned, reference.values, orw_network_size(reference.network) * sizeof *tuned);
+    for (size_t i = 0; i < last->count; i++) tuned[last->offset + i] += 0.1f * x[i % (B * D)];
+    tuned[last[1].offset + 1] += 0.5f;
+    if (orw_network_blend(reference.network, reference.values, 1, &blended) != ORW_OK ||
+        orw_network_unblend(blended, tuned, &(orw_blend_samples){B, x, labels}, &plain, &values) != ORW_OK)
+        abort();
+    const orw_field wanted = {blended, tuned};
+    const double left = distance_near_noise(tape, wanted, (orw_field){plain, values}) /
+                        distance_near_noise(tape, wanted, (orw_field){reference.network, tuned});
+    ok(orw_network_blend_until(plain) == 0 && left < 0.25, "one network follows the blend near noise (error %.3f)",
+       left);
+}
+
 int main(void) {
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     ORW_LOCAL(orw_network_destroy) orw_network *plain = build(tiny, "num_classes=3 text_width=2 text_encoder=e");
@@ -110,5 +142,6 @@ int main(void) {
     check_file(tape, blended);
     check_cost(tape, blended, reference);
     check_texts(tape, (orw_field[]){blended, tuned, reference});
+    check_unblend(tape, reference);
     return done_testing();
 }

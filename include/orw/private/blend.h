@@ -14,6 +14,17 @@
  * borrows `reference` and the frozen parameters of `network`. Given `reference` itself as values, it needs one pass. */
 orw_status orw_network_blend(const orw_network *network, float *reference, double until, orw_network **blended);
 double orw_network_blend_until(const orw_network *network); /* 0: it is not blended */
+
+/* Samples of a blended network, x[count, D], and their labels[count] if it takes any. */
+typedef struct orw_blend_samples {
+    int count;
+    const float *x;
+    const int *labels;
+} orw_blend_samples;
+/* One plain network that follows the blended one on the paths to these samples, as closely as a change of its last
+ * layer allows. The caller destroys and frees the results. */
+orw_status orw_network_unblend(const orw_network *blended, float *values, const orw_blend_samples *samples,
+                               orw_network **plain, float **plain_values);
 /* ORW_ERR_INPUT, about `path`, for a blended network: other programs cannot run one. */
 orw_status orw_network_check_exportable(const orw_network *network, const char *path);
 

@@ -26,6 +26,6 @@ orw_status orw_network_check_exportable(const orw_network *network, const char *
     if (network->blend_until == 0) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "%s: this policy blends two networks before t = %g, and diffusers runs only one; expected a "
-                     "policy fine-tuned with finetune.blend_until = 0",
+                     "plain network, as `orw export-weights` makes of it",
                      path, network->blend_until);
 }

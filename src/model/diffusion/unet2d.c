@@ -103,6 +103,7 @@ static orw_tensor *predict(const orw_pass *pass, const unet2d *u, orw_tensor *h,
         if (h && l->skips) skip[skips++] = orw_reshape(tape, h, 4, h->shape);
     }
     h = orw_pass_consume(pass, orw_pass_norm(pass, h, u->norm_out, u->groups, u->eps, NULL, true), h);
+    orw_pass_show(pass, UNET2D_FEATURES, h);
     h = forget(pass, orw_pass_conv3x3(pass, h, u->conv_out, 1), h);
     return u->schedule.learns_variance ? orw_slice_channels(tape, h, 0, pass->network->channels) : h;
 }
@@ -123,7 +124,9 @@ static orw_tensor *velocity(const orw_pass *pass, const orw_input *in) {
     orw_tensor *x = orw_scale_samples(tape, in->x, input);
     if (u->centres) x = orw_add(tape, x, orw_broadcast_samples(tape, x, shift));
     orw_tensor *predicted = orw_scale_samples(tape, predict(pass, u, x, embed(pass, u, in, at)), gain);
-    return orw_add(tape, orw_scale_samples(tape, in->x, keep), predicted);
+    orw_tensor *v = orw_add(tape, orw_scale_samples(tape, in->x, keep), predicted);
+    orw_pass_show(pass, UNET2D_VELOCITY, v);
+    return v;
 }
 
 static orw_tensor *forward(const orw_pass *pass, const orw_input *in) {

@@ -32,6 +32,10 @@ typedef struct unet2d {
     layer layer[MOST_LAYERS];
 } unet2d;
 
+/* The stages that a probe is shown: the input of the last convolution, and the velocity before any blend. */
+#define UNET2D_FEATURES "features"
+#define UNET2D_VELOCITY "velocity"
+
 extern const char *const orw_unet2d_keys[];
 orw_status orw_unet2d_build(orw_network *network, const orw_dictionary *given);
 void orw_unet2d_destroy(void *plan);
