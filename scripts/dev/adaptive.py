@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""adaptive.py OUT [REWARD...] - examples/adaptive.conf under rewards of awkward shapes, which this file also defines.
+"""adaptive.py OUT [REWARD...] - examples/tune-latent.conf under rewards of awkward shapes, which this file also defines.
 
 Prints for each: the chance that a tuned sample beats a base sample (ties count half, and noise is taken out); the mean reward
 before and after; diversity, the mean distance to the nearest neighbour among the better half of the samples, over that of as many
@@ -102,9 +102,9 @@ def neighbour_distance(images: NDArray[np.float64]) -> float:
 def measure(out: Path, name: str, seed: int, settings: list[str]) -> list[float]:
     settings = [f"reward=python:{__file__}:{name}", f"run.main.seed={seed}", f"evaluate.seed={90000 + seed}", *settings]
     began = sum(os.times()[2:4])
-    orw("run", "examples/adaptive.conf", "--out", out / name, *(f"--set={setting}" for setting in settings))
+    orw("run", "examples/tune-latent.conf", "--out", out / name, *(f"--set={setting}" for setting in settings))
     seconds = sum(os.times()[2:4]) - began
-    run = next((out / name).glob(f"adaptive/runs/orw-*-seed{seed}"))
+    run = next((out / name).glob(f"tune/runs/*-seed{seed}"))
     orw("grid", run / "samples/final.h5", out / f"{name}.png", "--count", "64", "--columns", "32")
     (base, before), (tuned, after) = samples(run.parent / "base", name), samples(run, name)
     half = len(tuned) // 2

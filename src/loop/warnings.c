@@ -59,6 +59,9 @@ static void warn_of_growth(const orw_finetune_state *state) {
     if (!method->online || method->compares || method->group) return;
     if (method->alpha == 0 || refreshes <= SHORT) return;
     if (method->control_variate == 0 || method->limit != ORW_LIMIT_NONE) return;
+    /* A partial control variate strays slowly enough for an adaptive alpha to hold it. */
+    if (method->control_variate <= 0.85 && orw_asks_for(state->setup->place->config, "finetune.target_distance"))
+        return;
     const double share = growing_everywhere(method, state->batch);
     double taken = 0;
     if (share < few) return;

@@ -13,7 +13,8 @@ const orw_option orw_method_options[] = {
      ORW_STAGE_FINETUNE},
     {"weight.control_variate", ORW_REAL, "", "0", 0, 4, NULL,
      "strength of the control variate, for one more forward pass: w |v - u|^2 becomes (w - b) |v - u|^2 + b |v - "
-     "v_old|^2, with b this multiple of the mean weight. 0: the paper's loss; 1 removes the drift of self-training, and "
+     "v_old|^2, with b this multiple of the mean weight. 0: the paper's loss; 1 removes the drift of self-training, "
+     "and "
      "more reverses it (docs/methods.md)",
      ORW_STAGE_FINETUNE},
     {"weight.control_limit", ORW_CHOICE, "", "none", 0, 0, "none|stable|local",

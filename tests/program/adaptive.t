@@ -18,6 +18,13 @@ is "$status $(column whole effective_sample_size)" "0 14 14 14 14 14" "every rou
 like "$(column whole alpha)" '^0\.1 0\.07[0-9]* 0\.0[56]' "alpha falls while the policy is nearer than the target"
 is "$(column whole tau orw-tau0), $(column whole effective_sample_size orw-tau0)" "0 0 0 0 0, 20 20 20 20 20" "the control has no reward"
 
+run tune --out variate --control --set weight.control_variate=1 --set finetune.solver_steps=3
+is "$(column variate tau orw-tau0), $(column variate effective_sample_size orw-tau0)" "0 0 0 0 0, 14 14 14 14 14" \
+    "under the control variate, the control has unequal weights"
+run test "$(column variate gradient_norm orw-tau0)" != "$(column variate gradient_norm)"
+is "$status" 0 "on other samples than the best"
+is "$(column variate evaluations | cut -d ' ' -f 1) $(column whole evaluations | cut -d ' ' -f 1)" "120 40" "training samples take their own steps"
+
 run tune --out scaled --set 'reward=1024*brightness'
 is "$(policy scaled)" "$(policy whole)" "the reward's scale changes no bit"
 run test "$(column scaled tau)" != "$(column whole tau)"

@@ -52,15 +52,16 @@ static void print_keys(FILE *out, const orw_dictionary *keys, bool of_group) {
     }
 }
 
-orw_status orw_tune_write_keys(const char *path, const orw_dictionary *keys) {
+orw_status orw_tune_write_keys(const char *path, const tune_settings *settings) {
     ORW_LOCAL(orw_free) char *text = NULL;
     size_t size = 0;
     FILE *out = open_memstream(&text, &size);
     if (!out) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     fputs(TUNE_HEADING " on every call. To change it, give a copy to `orw run`.\n", out);
-    print_keys(out, keys, false);
+    if (!settings->earlier_defaults) fputs(TUNE_DEFAULTS "\n", out);
+    print_keys(out, settings->keys, false);
     fputs("\n[run.main]\n", out);
-    print_keys(out, keys, true);
+    print_keys(out, settings->keys, true);
     if (fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     return orw_replace_file(path, text, size);
 }

@@ -83,7 +83,8 @@ static const char *within(const char *folder, const char *path) {
 static orw_status check_input(const tune_request *request, const tune_settings *settings, const char *path) {
     const char *name = within(RESOLVE(request->out), RESOLVE(path));
     if (!name || !orw_file_exists(orw_home_expand(path))) return ORW_OK;
-    if (!orw_is_choice(files_written(settings), name) && !within("tune/runs", name) && !within("tune/base", name))
+    if (!orw_is_choice(files_written(settings), name) && !within("tune/runs", name) && !within("tune/base", name) &&
+        !(settings->diffusion && within(TUNE_PIPELINE, name)))
         return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
                      "%s: is an input, which the results would replace; expected a copy, or another --out", path);

@@ -36,17 +36,20 @@ static orw_status write_sheet(const char *path, const tune_run *run) {
         return orw_error(ORW_ERR_INPUT, "%s: its samples differ from the base model's in number or size", run->folder);
     const int columns = after.count < COLUMNS ? after.count : COLUMNS;
     const int count = after.count < MOST ? after.count / columns * columns : MOST;
-    const size_t bytes = (size_t)count * (size_t)after.height * (size_t)after.width * (size_t)after.channels;
-    ORW_LOCAL(orw_free) uint8_t *pixels = malloc(2 * bytes);
+    const size_t half = (size_t)count * (size_t)after.height * (size_t)after.width;
+    const size_t shown = after.channels < 3 ? 1 : 3; /* without transparency, or any further channels */
+    ORW_LOCAL(orw_free) uint8_t *pixels = malloc(2 * half * shown);
     if (!pixels) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
-    memcpy(pixels, before.pixels, bytes);
-    memcpy(pixels + bytes, after.pixels, bytes);
-    return orw_grid_write(path, 2 * count, after.height, after.width, after.channels, pixels, columns, SCALE);
+    for (size_t i = 0; i < 2 * half; i++)
+        memcpy(pixels + i * shown, (i < half ? before : after).pixels + i % half * (size_t)after.channels, shown);
+    return orw_grid_write(path, 2 * count, after.height, after.width, (int)shown, pixels, columns, SCALE);
 }
 
-static int write_images(const char *out, const tune_run *run) {
-    const int status = copy_result(run, "samples/final.h5", out, "samples.h5");
-    return status != 0 ? status : orw_cli_status(write_sheet(ORW_FORMAT("%s/before-after.png", out), run));
+static int write_images(const char *out, const tune_settings *settings, tune_run *run) {
+    int status = copy_result(run, "samples/final.h5", out, "samples.h5");
+    if (status == 0) status = orw_cli_status(write_sheet(ORW_FORMAT("%s/before-after.png", out), run));
+    if (status == 0 && settings->diffusion) status = orw_tune_write_pipeline(out, settings, run);
+    return status != 0 ? status : orw_tune_judge_quality(settings, run);
 }
 
 static bool is_on_path(const char *program) {
@@ -57,7 +60,8 @@ static bool is_on_path(const char *program) {
 
 int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, tune_run *run) {
     int status = copy_result(run, "policy.h5", request->out, "policy.h5");
-    if (status == 0) status = settings->table ? write_designs(request->out, run) : write_images(request->out, run);
+    if (status == 0)
+        status = settings->table ? write_designs(request->out, run) : write_images(request->out, settings, run);
     if (status != 0) return status;
     if (!is_on_path("gnuplot")) { /* as on many compute nodes */
         orw_warn("report.html needs gnuplot; where that is installed, `orw report %s` writes it", request->out);

@@ -1,5 +1,6 @@
 /* settings.c - turns the command line of `orw tune` into keys. The defaults are configurations in examples/. */
 #include <ctype.h>
+#include <stdlib.h>
 #include <string.h>
 #include <strings.h>
 
@@ -17,22 +18,51 @@ static bool ends_with(const char *text, const char *end) {
     return strlen(text) >= strlen(end) && strcasecmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
-static orw_status read_defaults(const char *name, tune_settings *settings) {
-    orw_format(settings->defaults, "%s/examples/%s.conf", orw_source_directory(), name);
+typedef enum task { TABLE, FOLDER, LATENT, PIXELS, DIFFUSION, TEXT } task;
+
+static orw_status read_defaults(task of, tune_settings *settings) {
+    static const char *const names[][2] = {[TABLE] = {"designs", "designs"},
+                                           [FOLDER] = {"tune-folder", "adaptive-folder"},
+                                           [LATENT] = {"tune-latent", "adaptive"},
+                                           [PIXELS] = {"tune-pixels", "adaptive-pixels"},
+                                           [DIFFUSION] = {"tune-diffusion", "adaptive-diffusion"},
+                                           [TEXT] = {"tune-text", "adaptive-diffusion"}};
+    if (settings->earlier_defaults && of != TABLE)
+        orw_log("this --out keeps the defaults of version 0.4.0; a new one gets those that damage the pictures less");
+    orw_format(settings->defaults, "%s/examples/%s.conf", orw_source_directory(),
+               names[of][settings->earlier_defaults]);
     return orw_tune_read_keys(settings->defaults, settings->keys);
+}
+
+static bool has_earlier_defaults(const char *out) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    return orw_text_read(ORW_FORMAT("%s/tune.conf", out), 1 << 20, &text) == ORW_OK && strstr(text, TUNE_HEADING) &&
+           !strstr(text, TUNE_DEFAULTS);
 }
 
 /* ---------------------------------------------------------------- the source ------------------------------------ */
 
-static orw_status start_from_model(const char *source, const char *path, tune_settings *settings) {
+/* Is the reward SigLIP's cosine alone, whose scale is known? */
+static bool is_plain_text(const tune_request *request) {
+    for (int i = 0; i < request->set.count; i++)
+        if (strncmp(request->set.texts[i], "clip.", 5) == 0 || strncmp(request->set.texts[i], "reward=", 7) == 0)
+            return false;
+    return request->text && (!request->reward || strcmp(request->reward, "clip") == 0);
+}
+
+static orw_status start_from_model(const tune_request *request, const char *path, tune_settings *settings) {
+    const char *source = request->source;
     ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
     ORW_CALL(orw_model_load(path, &network, &values, NULL));
     if (orw_network_columns(network))
         return orw_error(ORW_ERR_INPUT, "%s: found a model of a table, expected the table itself", source);
-    ORW_CALL(read_defaults(orw_network_autoencoder(network, values).network ? "adaptive"
-                           : orw_network_is_diffusion(network)              ? "adaptive-diffusion"
-                                                                            : "adaptive-pixels",
+    const bool latent = orw_network_autoencoder(network, values).network;
+    settings->diffusion = !latent && orw_network_is_diffusion(network);
+    ORW_CALL(read_defaults(latent                   ? LATENT
+                           : !settings->diffusion   ? PIXELS
+                           : is_plain_text(request) ? TEXT
+                                                    : DIFFUSION,
                            settings));
     /* base.init takes a bare word for a name, even if there is such a file. */
     const bool local = strcmp(source, path) == 0 && orw_model_is_bare_name(source);
@@ -41,11 +71,12 @@ static orw_status start_from_model(const char *source, const char *path, tune_se
 
 static orw_status start_from_data(const char *kind, const char *path, tune_settings *settings) {
     settings->table = strcmp(kind, "table") == 0;
-    ORW_CALL(read_defaults(settings->table ? "designs" : "adaptive-folder", settings));
+    ORW_CALL(read_defaults(settings->table ? TABLE : FOLDER, settings));
     return orw_dictionary_set(settings->keys, "data.set", "%s:%s", kind, path);
 }
 
-static orw_status set_source(const char *source, tune_settings *settings) {
+static orw_status set_source(const tune_request *request, tune_settings *settings) {
+    const char *source = request->source;
     char path[ORW_OUTPUT];
     if (strncmp(source, "table:", 6) == 0) return start_from_data("table", source + 6, settings);
     if (strncmp(source, "folder:", 7) == 0) return start_from_data("folder", source + 7, settings);
@@ -60,7 +91,7 @@ static orw_status set_source(const char *source, tune_settings *settings) {
     if (ends_with(path, ".py"))
         return orw_error(ORW_ERR_INPUT, "%s: found a reward first, expected the model or table before it", source);
     if (ends_with(path, ".h5") || ends_with(path, ".safetensors") || orw_cli_is_folder(path))
-        return start_from_model(source, path, settings);
+        return start_from_model(request, path, settings);
     return start_from_data("table", source, settings);
 }
 
@@ -158,6 +189,18 @@ static orw_status set_options(const tune_request *request, tune_settings *settin
     return orw_dictionary_set(keys, "checkpoint.keep", "true");
 }
 
+/* The defaults' few steps for training samples suit only their own solver and loss. */
+static orw_status set_keys(const tune_request *request, tune_settings *settings) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
+    ORW_CALL(orw_dictionary_create(&given));
+    ORW_CALL(orw_tune_assign_keys(&request->set, given));
+    const char *variate = orw_dictionary_get(given, "weight.control_variate");
+    if (orw_dictionary_get(given, "solver.kind") || orw_dictionary_get(given, "solver.steps") ||
+        (variate && atof(variate) < 1))
+        ORW_CALL(orw_dictionary_set(settings->keys, "finetune.solver_steps", "0"));
+    return orw_dictionary_add(settings->keys, given);
+}
+
 /* ---------------------------------------------------------------- the budget ------------------------------------ */
 
 /* The loop keeps a table's budget itself. */
@@ -202,10 +245,11 @@ static orw_status set_image_budget(int asked, tune_settings *settings) {
 
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
     ORW_CALL(orw_dictionary_create(&settings->keys));
-    ORW_CALL(set_source(request->source, settings));
+    settings->earlier_defaults = has_earlier_defaults(request->out);
+    ORW_CALL(set_source(request, settings));
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
-    ORW_CALL(orw_tune_assign_keys(&request->set, settings->keys));
+    ORW_CALL(set_keys(request, settings));
     if (settings->table) ORW_CALL(drop_results(settings->keys));
     return (settings->table ? set_table_budget : set_image_budget)(request->calls, settings);
 }

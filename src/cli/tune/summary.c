@@ -96,6 +96,11 @@ static orw_status print_diversity(const char *name, const char *whose, const cha
     return ORW_OK;
 }
 
+static void print_quality(const char *lines) {
+    for (const char *name = "quality"; *lines; name = "", lines += strcspn(lines, "\n"), lines += *lines != '\0')
+        printf("%-15s%.*s\n", name, (int)strcspn(lines, "\n"), lines);
+}
+
 static orw_status print_calls(const tune_settings *settings, const tune_run *run) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     ORW_CALL(orw_dictionary_create(&about));
@@ -116,15 +121,19 @@ static orw_status print_calls(const tune_settings *settings, const tune_run *run
     return ORW_OK;
 }
 
-static orw_status print_control(const tune_run *run, const rewards *tuned, double sign) {
+static orw_status print_control(const tune_settings *settings, const tune_run *run, const rewards *tuned, double sign) {
+    const char *variate = orw_dictionary_get(settings->keys, "weight.control_variate");
+    const char *ess = orw_dictionary_get(settings->keys, "weight.target_ess");
+    const bool random = variate && atof(variate) >= 1 && ess && atof(ess) > 0;
     ORW_LOCAL(free_rewards) rewards control = {0};
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->control), &control));
     if (control.count == 0 || tuned->count == 0) {
         printf("%-15s%zu samples got a score, on a budget of its own\n", "control", control.count);
         return ORW_OK;
     }
-    printf("%-15smean reward %.4g after training without the reward, on a budget of its own\n", "control",
-           sign * gsl_stats_float_mean(control.values, 1, control.count) + 0.0);
+    printf("%-15smean reward %.4g after training %s, on a budget of its own\n", "control",
+           sign * gsl_stats_float_mean(control.values, 1, control.count) + 0.0,
+           random ? "on a random reward" : "without the reward");
     printf("%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "", 100 * win_rate(&control, tuned),
            beats_chance(&control, tuned) ? "" : ", which shows no gain from the reward");
     return print_diversity("", "the control's", run->control);
@@ -138,10 +147,13 @@ orw_status orw_tune_print_summary(const tune_request *request, const tune_settin
     const double sign = request->minimise ? -1 : 1;
     print_rewards(&before, &after, sign, settings->table);
     ORW_CALL(print_diversity("diversity", "the", run->folder));
+    print_quality(run->quality);
     ORW_CALL(print_calls(settings, run));
-    if (*run->control) ORW_CALL(print_control(run, &after, sign));
+    if (*run->control) ORW_CALL(print_control(settings, run, &after, sign));
     printf("%-15s%s/%s, beside policy.h5%s\n", "results", request->out,
            settings->table ? "best.csv" : "before-after.png",
            run->reported ? ", samples.h5 and report.html" : " and samples.h5");
+    if (run->exported)
+        printf("%-15s%s/" TUNE_PIPELINE " opens with DiffusionPipeline.from_pretrained\n", "", request->out);
     return ORW_OK;
 }

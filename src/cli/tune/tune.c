@@ -17,7 +17,8 @@ static const char usage[] =
     "REWARD is a Python file with a function `reward`, FILE.py:FUNCTION, or any value of the key reward.\n"
     "The same command resumes an interrupted run, and a larger --calls continues a finished one.\n"
     "\n"
-    "  --out DIR            gets policy.h5, samples.h5, best.csv or before-after.png, report.html and tune.conf\n"
+    "  --out DIR            gets policy.h5, samples.h5, best.csv or before-after.png, report.html and tune.conf;\n"
+    "                       for a diffusion model also pipeline/, a folder for diffusers\n"
     "  --calls N            score at most N samples (default: depends on the model, and is printed)\n"
     "  --minimise           a smaller reward is better\n"
     "  --text TEXT          in place of REWARD: what the pictures should show, as SigLIP judges it\n"
@@ -157,15 +158,15 @@ static int start_run(const tune_request *request, const tune_run *run, const cha
 static int configure_and_run(const tune_request *request, const tune_settings *settings, const tune_run *run) {
     const char *path = ORW_FORMAT("%s/tune.conf", request->out);
     const bool had_file = orw_file_exists(path);
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *previous = NULL;
-    orw_status status = orw_dictionary_create(&previous);
-    if (status == ORW_OK && had_file) status = orw_tune_read_keys(path, previous);
-    if (status == ORW_OK) status = orw_tune_write_keys(path, settings->keys);
+    ORW_LOCAL(orw_free) void *previous = NULL;
+    size_t size = 0;
+    orw_status status = had_file ? orw_read_file(path, &previous, &size) : ORW_OK;
+    if (status == ORW_OK) status = orw_tune_write_keys(path, settings);
     if (status != ORW_OK) return orw_cli_status(status);
     const int exit_status = start_run(request, run, path);
     if (exit_status != ORW_EXIT_ERROR) return exit_status;
     if (had_file)
-        orw_tune_write_keys(path, previous);
+        orw_replace_file(path, previous, size);
     else
         unlink(path);
     return exit_status;

@@ -7,8 +7,11 @@
 #include "orw/private/call_limit.h"
 #include "orw/private/cost.h"
 
-#define TUNE_HEADING "# `orw tune` writes this file" /* begins tune.conf */
-#define TUNE_LOCK    ".tune.lock"                    /* in --out; orw.tune takes it too */
+#define TUNE_HEADING  "# `orw tune` writes this file" /* begins tune.conf */
+#define TUNE_LOCK     ".tune.lock"                    /* in --out; orw.tune takes it too */
+#define TUNE_PIPELINE "pipeline"                      /* in --out: the folder for diffusers */
+/* A line of tune.conf. Folders without it were begun by 0.4.0, and keep its defaults. */
+#define TUNE_DEFAULTS "# The defaults are those of version 0.5."
 
 /* The command line. Texts that were not given are NULL. */
 typedef struct tune_request {
@@ -25,6 +28,8 @@ typedef struct tune_settings {
     orw_dictionary *keys;
     char defaults[ORW_FORMATTED]; /* the file that they start from */
     bool table;                   /* the samples are designs */
+    bool diffusion;               /* the base model is one of diffusers */
+    bool earlier_defaults;        /* those of 0.4.0 */
     const char *length_key;       /* the one key that a larger budget changes */
     long calls;                   /* of the reward, at most, in a run that is not interrupted */
     orw_call_schedule schedule;   /* of pictures */
@@ -36,10 +41,12 @@ typedef struct tune_run {
     char folder[ORW_OUTPUT];  /* its results */
     char control[ORW_OUTPUT]; /* those of its control; empty: it has none */
     bool complete;
-    bool control_left; /* the control is not complete */
-    bool resumed;      /* it starts from a checkpoint, or from the end of a shorter run */
-    bool reported;     /* report.html is up to date */
-    orw_cost cost;     /* of the jobs that are not complete; 0 seconds: unknown */
+    bool control_left;           /* the control is not complete */
+    bool resumed;                /* it starts from a checkpoint, or from the end of a shorter run */
+    bool reported;               /* report.html is up to date */
+    bool exported;               /* so is the folder for diffusers */
+    char quality[ORW_FORMATTED]; /* lines of the summary; empty: there is no judge */
+    orw_cost cost;               /* of the jobs that are not complete; 0 seconds: unknown */
 } tune_run;
 
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
@@ -48,7 +55,7 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
 /* keys.c: configuration files as dictionaries. `orw run` checks names and values. */
 orw_status orw_tune_read_keys(const char *path, orw_dictionary *keys);
 orw_status orw_tune_assign_keys(const orw_cli_texts *assignments, orw_dictionary *keys);
-orw_status orw_tune_write_keys(const char *path, const orw_dictionary *keys);
+orw_status orw_tune_write_keys(const char *path, const tune_settings *settings);
 
 /* out.c: ORW_ERR_INPUT where the results would replace an input or a file of the user's, or count as data. */
 orw_status orw_tune_check_out(const tune_request *request, const tune_settings *settings);
@@ -58,6 +65,9 @@ void orw_tune_unlock(int *lock);
 
 /* outputs.c: the files at the top of --out. Returns an exit status, and has printed any error. */
 int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, tune_run *run);
+/* pipeline.c and quality.c: likewise. They set run->exported and run->quality. */
+int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune_run *run);
+int orw_tune_judge_quality(const tune_settings *settings, tune_run *run);
 
 /* summary.c: what the run has achieved, on standard output. */
 orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run);

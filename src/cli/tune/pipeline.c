@@ -1,0 +1,120 @@
+/* pipeline.c - a tuned diffusion model as a folder of diffusers, with a model card. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "orw/private/driver.h"
+#include "orw/store.h"
+#include "orw/textfile.h"
+#include "tune.h"
+
+#define CARD_HEADING "# A model fine-tuned by `orw tune`"
+
+static const char *const folders[] = {"unet", "scheduler", ""};
+static const char *const files[] = {"unet/diffusion_pytorch_model.safetensors", "unet/config.json",
+                                    "scheduler/scheduler_config.json", "model_index.json"};
+enum { FOLDERS = sizeof folders / sizeof *folders, FILES = sizeof files / sizeof *files };
+
+static const char *key_or(const tune_settings *settings, const char *key, const char *otherwise) {
+    const char *value = orw_dictionary_get(settings->keys, key);
+    return value && *value ? value : otherwise;
+}
+
+static void print_usage(FILE *out, const orw_network *network) {
+    const char *prediction = orw_dictionary_get(orw_network_description(network), "prediction_type");
+    fputs("## Sampling\n\n", out);
+    if (orw_network_condition_width(network) || strcmp(prediction, "flow_prediction") == 0) {
+        fputs("`DiffusionPipeline.from_pretrained` opens this folder. Use its `unet` and `scheduler` in the sampling "
+              "loop of the base model.\n",
+              out);
+        return;
+    }
+    fputs("The folder has the base model's scheduler. A deterministic one is nearest to the solver above:\n\n"
+          "```python\n"
+          "from diffusers import DiffusionPipeline, DPMSolverMultistepScheduler\n\n"
+          "pipeline = DiffusionPipeline.from_pretrained(\"pipeline\")  # this folder\n"
+          "pipeline.scheduler = DPMSolverMultistepScheduler.from_config(pipeline.scheduler.config)\n"
+          "images = pipeline(batch_size=8, num_inference_steps=20).images\n"
+          "```\n",
+          out);
+}
+
+static void print_card(FILE *out, const tune_settings *settings, const orw_network *network, const char *digest) {
+    const char *text = key_or(settings, "reward.text", NULL);
+    fputs("---\nlibrary_name: diffusers\ntags:\n- orw\n---\n\n" CARD_HEADING "\n\n", out);
+    fprintf(out, "- Base model: `%s`. Its licence and its limits apply to this model too.\n",
+            key_or(settings, "base.init", "none"));
+    fprintf(out, "- Reward: `%s`%s%s%s\n", key_or(settings, "reward", "none"), text ? ", with the text \"" : "",
+            text ? text : "", text ? "\"" : "");
+    fprintf(out, "- Sampler of the evaluations: %s steps of the ODE solver `%s`\n",
+            key_or(settings, "solver.steps", "8"), key_or(settings, "solver.kind", "midpoint"));
+    fprintf(out, "- Weights: %s `policy.h5`, digest %s\n\n",
+            atof(key_or(settings, "finetune.blend_until", "0")) > 0 ? "distilled from the blended" : "those of",
+            digest);
+    print_usage(out, network);
+}
+
+static orw_status write_card(const char *path, const tune_settings *settings, const orw_network *network,
+                             const char *digest) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    size_t size = 0;
+    FILE *out = open_memstream(&text, &size);
+    if (out) print_card(out, settings, network, digest);
+    if (!out || fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
+    return orw_replace_file(path, text, size);
+}
+
+static bool is_current(const char *folder, const char *digest) {
+    ORW_LOCAL(orw_free) char *card = NULL;
+    for (int i = 0; i < FILES; i++)
+        if (!orw_file_exists(ORW_FORMAT("%s/%s", folder, files[i]))) return false;
+    return orw_text_read(ORW_FORMAT("%s/README.md", folder), 1 << 20, &card) == ORW_OK && strstr(card, digest);
+}
+
+static void remove_export(const char *folder) {
+    for (int i = 0; i < FILES; i++) unlink(ORW_FORMAT("%s/%s", folder, files[i]));
+    for (int i = 0; i < FOLDERS; i++) rmdir(ORW_FORMAT("%s/%s", folder, folders[i]));
+}
+
+/* File by file, so that what the user has added stays. */
+static orw_status move_export(const char *from, const char *to) {
+    for (int i = 0; i < FOLDERS; i++) ORW_CALL(orw_make_directories(ORW_FORMAT("%s/%s", to, folders[i])));
+    for (int i = 0; i < FILES; i++)
+        if (rename(ORW_FORMAT("%s/%s", from, files[i]), ORW_FORMAT("%s/%s", to, files[i])) != 0)
+            return orw_error(ORW_ERR_SYSTEM, "%s/%s: %s", to, files[i], strerror(errno));
+    return ORW_OK;
+}
+
+/* The user may have exported a model under this name. */
+static bool is_foreign(const char *folder) {
+    ORW_LOCAL(orw_free) char *card = NULL;
+    if (!orw_file_exists(folder) || rmdir(folder) == 0) return false;
+    return orw_text_read(ORW_FORMAT("%s/README.md", folder), 1 << 20, &card) != ORW_OK || !strstr(card, CARD_HEADING);
+}
+
+int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune_run *run) {
+    const char *policy = ORW_FORMAT("%s/policy.h5", out), *folder = ORW_FORMAT("%s/" TUNE_PIPELINE, out);
+    const char *fresh = ORW_FORMAT("%s/." TUNE_PIPELINE "/", out), *card = ORW_FORMAT("%s/README.md", folder);
+    ORW_LOCAL(orw_model_clear) orw_model model = {0};
+    if (is_foreign(folder)) {
+        orw_warn("%s: was not written by orw tune, and stays as it is; `orw export-weights %s FOLDER/` exports the "
+                 "tuned model",
+                 folder, policy);
+        return 0;
+    }
+    int status = orw_cli_status(orw_model_load(policy, &model.network, &model.values, model.digest));
+    if (status == 0 && !is_current(folder, model.digest)) {
+        orw_log("exporting the policy for diffusers");
+        remove_export(fresh);
+        status = orw_jobs_capture((const char *const[]){run->orw, "export-weights", policy, fresh, NULL}, NULL);
+        /* The card marks the folder as ours, and names the policy only when its files are there. */
+        if (status == 0) status = orw_cli_status(orw_make_directories(folder));
+        if (status == 0) status = orw_cli_status(write_card(card, settings, model.network, "unknown"));
+        if (status == 0) status = orw_cli_status(move_export(fresh, folder));
+        if (status == 0) status = orw_cli_status(write_card(card, settings, model.network, model.digest));
+        remove_export(fresh);
+    }
+    run->exported = status == 0;
+    return status;
+}

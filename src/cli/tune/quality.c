@@ -1,0 +1,113 @@
+/* quality.c - the pictures' quality before and after, by a judge that the reward has no part in. */
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "orw/home.h"
+#include "orw/judge.h"
+#include "orw/named.h"
+#include "orw/private/driver.h"
+#include "orw/store.h"
+#include "tune.h"
+
+enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128 }; /* samples that say something */
+
+/* Judges that come with the source, by the data that a base model was tested on. */
+typedef struct own_judge {
+    const char *data, *real, *judge, *noun;
+    int side, channels;
+} own_judge;
+static const own_judge own_judges[] = {{"mnist-test ", "mnist:test", "mnist-classifier_b", "digits", 28, 1},
+                                       {"sprites:", "sprites:2:2000", "sprites-classifier_b", "sprites", 32, 3}};
+
+static const own_judge *find_own_judge(const char *model, const orw_samples *samples) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    char path[ORW_OUTPUT];
+    if (orw_model_locate(orw_home_expand(model), path) != ORW_OK || orw_dictionary_create(&about) != ORW_OK ||
+        orw_run_file_provenance(path, about) != ORW_OK)
+        return NULL;
+    const char *data = orw_dictionary_get(about, "data.test");
+    for (const own_judge *own = own_judges; data && own < own_judges + sizeof own_judges / sizeof *own; own++)
+        if (strncmp(data, own->data, strlen(own->data)) == 0 && samples->height == own->side &&
+            samples->width == own->side && samples->channels == own->channels)
+            return own;
+    return NULL;
+}
+
+/* Of a command's table, which has a header, and a row for the base model and one for the policy. */
+static bool read_column(const char *table, const char *name, double values[2]) {
+    const char *found = strstr(table, ORW_FORMAT("\t%s\t", name)), *header_end = strchr(table, '\n');
+    if (!found || !header_end || found > header_end) return false;
+    int column = 0;
+    for (const char *at = table; at <= found; at++) column += *at == '\t';
+    const char *at = header_end;
+    for (int row = 0; row < 2; row++) {
+        for (int c = 0; at && c < column; c++) at = strchr(at + 1, '\t');
+        if (!at) return false;
+        values[row] = strtod(at + 1, NULL);
+        at = strchr(at, '\n');
+    }
+    return isfinite(values[0]) && isfinite(values[1]);
+}
+
+typedef struct judging {
+    const char *orw, *before, *after;
+    char *table;
+} judging;
+
+#define ASK(self, command, ...)                                                                                        \
+    orw_jobs_capture((const char *const[]){(self)->orw, command, (self)->before, (self)->after, __VA_ARGS__, NULL},    \
+                     &(self)->table)
+
+static void tell_distance(const judging *self, const char *column, const char *to, char text[ORW_FORMATTED]) {
+    double distance[2];
+    if (read_column(self->table, column, distance))
+        orw_format(text, "the distance to %s is %.*f before, %.*f after (smaller is better)", to,
+                   distance[0] < 100 ? 3 : 0, distance[0], distance[0] < 100 ? 3 : 0, distance[1]);
+}
+
+static void tell_confidence(const judging *self, char text[ORW_FORMATTED]) {
+    double sure[2], variety[2];
+    if (read_column(self->table, "sure", sure) && read_column(self->table, "variety", variety))
+        orw_format(text,
+                   "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the pictures before, %.0f%% after\n"
+                   "their diversity in its features is %.3f before, %.3f after",
+                   100 * sure[0], 100 * sure[1], variety[0], variety[1]);
+}
+
+/* Returns an exit status. */
+static int judge(judging *self, const orw_dictionary *keys, const orw_samples *samples, char text[ORW_FORMATTED]) {
+    const char *data = orw_dictionary_get(keys, "data.set"), *colour = orw_dictionary_get(keys, "data.colour");
+    const own_judge *own = find_own_judge(orw_dictionary_get(keys, "base.init"), samples);
+    char path[ORW_OUTPUT];
+    const bool has_dino = orw_model_by_name(ORW_JUDGE_MODEL, path) == ORW_OK;
+    const bool many = samples->count >= FEWEST_FOR_DISTANCE;
+    int status = 0;
+    if (own) {
+        if (many && (status = ASK(self, "alike", "--dataset", own->real, "--judge", own->judge)) == 0)
+            tell_distance(self, "alike", ORW_FORMAT("real %s of the same classes", own->noun), text);
+    } else if (has_dino && strncmp(data, "folder:", 7) == 0) {
+        if (many && (status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count", "64",
+                                  "--set", ORW_FORMAT("data.size=%d", samples->height), "--set",
+                                  ORW_FORMAT("data.colour=%s", colour                   ? colour
+                                                               : samples->channels == 1 ? "grey"
+                                                                                        : "rgb"))) == 0)
+            tell_distance(self, "frechet", "your pictures in DINOv2's features", text);
+    } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
+        if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
+        if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10")) == 0) tell_confidence(self, text);
+    }
+    return status;
+}
+
+int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
+    judging self = {run->orw, ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
+                    ORW_FORMAT("%s/samples/final.h5", run->folder), NULL};
+    ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
+    int status = orw_cli_status(orw_samples_read(self.after, &samples));
+    if (status == 0) status = judge(&self, settings->keys, &samples, run->quality);
+    free(self.table);
+    if (status == 0 || status == ORW_EXIT_STOPPED) return status;
+    orw_warn("the pictures' quality could not be judged; the results do not depend on it");
+    return 0;
+}

@@ -1,0 +1,47 @@
+# shellcheck shell=sh
+# tune.t - orw tune on a diffusion model: the folder for diffusers, and whose defaults a folder has.
+. "$ORW_ROOT/tests/tap.sh"
+orw=$BUILD/bin/orw
+cp -r "$ORW_ROOT/tests/diffusion/noise" model
+mkdir broken # the report fails, which saves its time
+ln -s /bin/false broken/bash
+PATH=$PWD/broken:$PATH
+tune() {
+    "$orw" tune "${base:-./model}" brightness --jobs 1 --set finetune.batch=8 --set finetune.rounds=2 --set finetune.updates_per_round=1 \
+        --set evaluate.count=4 "$@"
+}
+weights=pipeline/unet/diffusion_pytorch_model.safetensors
+
+run tune --out o
+like "$status $(grep -c exporting tap.err) $(echo "$out" | tail -n 1)" '^0 1 .*o/pipeline' "the last line names the folder for diffusers"
+"$orw" export-weights o/policy.h5 same/ > log
+run diff -r -x README.md same o/pipeline
+is "$status" 0 "which is the exported policy"
+like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: `./model`.*Reward: `brightness`.*14 steps .*`abm`' "its card names base, reward and sampler"
+
+run tune --out o
+is "$status $(grep -c exporting tap.err)" "0 0" "a finished run is not exported again"
+echo mine > o/pipeline/notes
+run tune --out o --seed 2
+run cmp same/unet/diffusion_pytorch_model.safetensors o/$weights
+is "$status $(cat o/pipeline/notes)" "1 mine" "another run replaces the weights, and keeps the user's file"
+base=o/pipeline
+fails 'pipeline.*input' "the folder cannot be its own base model" tune --out o
+base=''
+
+rm o/pipeline/README.md
+cp o/$weights kept
+run tune --out o
+like "$status $(cmp kept o/$weights)$(grep pipeline tap.err)" '^0 warning: .*not written by orw tune' "a folder without the card is the user's"
+
+variate() { sed -n 's/^\(weight.control_variate\|finetune.solver_steps\) = //p' "$1/tune.conf" | xargs; }
+
+like "$(variate o)" '^1\.[0-9]* [1-9]$' "a new folder has few steps and the control variate"
+run tune --out solver --prepare --set solver.kind=euler
+like "$(variate solver)" ' 0$' "a solver of the user's keeps its steps"
+mkdir earlier
+head -n 1 o/tune.conf > earlier/tune.conf
+run tune --out earlier --prepare
+run tune --out earlier --prepare
+is "$status $(variate earlier)$(grep target_ess earlier/tune.conf)" "0 weight.target_ess = 0.08" "a folder of 0.4.0 keeps that version's defaults"
+done_testing
