@@ -199,8 +199,9 @@ def tune(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], calls:
     keys = {"python.interpreter": sys.executable, "data.header": 1, "data.decimal": "point", **(settings or {})}
     with contextlib.ExitStack() as call:
         with writing_inputs(Path(out), call) as inputs:
-            keep_scores = keep_scores or not schema.has_numbers_among_texts() and is_stored_without_parts(inputs / "pickled_reward.py", module)
-            (inputs / "pickled_reward.py").write_text(module, encoding="utf-8")
+            # The file of 0.4.0 stays, since its scores are known by it.
+            if schema.has_numbers_among_texts() or not is_stored_without_parts(inputs / "pickled_reward.py", module):
+                (inputs / "pickled_reward.py").write_text(module, encoding="utf-8")
             schema.write(frame, inputs / "table.csv")
         switches = {"--minimise": minimise, "--keep-scores": keep_scores, "--allow-change": allow_change}
         run([program, "tune", f"table:{inputs / 'table.csv'}", f'python:"{inputs / "pickled_reward.py"}"',

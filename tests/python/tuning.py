@@ -75,6 +75,12 @@ class Tune(unittest.TestCase):
         self.assertEqual(parts("\n\nunused = 3\n" + script, "2"), first)
         self.assertNotEqual(parts(script.replace("days *", "days +"), "1"), first)
 
+    def test_results_are_no_design_variables(self):
+        earlier = FRAME.assign(reward=1.0, from_table=1)
+        best = orw.tune(earlier, lambda rows: [float(len(rows.columns))] * len(rows), 40, out="again", jobs=1, quiet=True, settings=TINY)
+        self.assertEqual(list(best.columns), [*FRAME.columns, "reward"])
+        self.assertEqual(set(best.reward), {len(FRAME.columns)})
+
     def test_inputs_are_guarded(self):
         Path("taken/inputs").mkdir(parents=True)
         Path("taken/inputs/table.csv").write_text("mine")

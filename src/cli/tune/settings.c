@@ -156,12 +156,13 @@ static orw_status drop_results(orw_dictionary *keys) {
     const bool read = file && getline(&header, &capacity, file) > 0;
     if (file) fclose(file);
     if (!read || orw_dictionary_get(keys, "data.columns")) return ORW_OK;
-    header[strcspn(header, "\r\n")] = '\0';
-    const bool marked = ends_with(header, ",reward,from_table");
+    orw_rows row;
+    orw_rows_begin(&row, header);
+    if (!orw_rows_next(&row) || row.count < 2) return ORW_OK;
+    const bool marked = row.count > 2 && strcasecmp(row.cells[row.count - 1], "from_table") == 0;
+    if (strcasecmp(row.cells[row.count - 1 - marked], "reward") != 0) return ORW_OK;
     if (marked && !key_names(keys, "data.drop", "from_table")) ORW_CALL(drop_column(keys, "from_table"));
-    if ((!marked && !ends_with(header, ",reward")) || key_names(keys, "data.drop", "reward") ||
-        key_names(keys, "data.scores", "reward"))
-        return ORW_OK;
+    if (key_names(keys, "data.drop", "reward") || key_names(keys, "data.scores", "reward")) return ORW_OK;
     orw_warn("%s: its column reward is left out; if this reward gave those scores, --scores reward uses them",
              data + 6);
     return drop_column(keys, "reward");
@@ -250,6 +251,6 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
     ORW_CALL(set_keys(request, settings));
-    if (settings->table) ORW_CALL(drop_results(settings->keys));
+    if (settings->table && !settings->earlier_defaults) ORW_CALL(drop_results(settings->keys));
     return (settings->table ? set_table_budget : set_image_budget)(request->calls, settings);
 }
