@@ -30,8 +30,9 @@ sed -i 's/",levels,/",real,/; s/^resin,real,/resin,free,/' out/schema.csv
 run tune --prepare
 like "$err" "heat, °C  *real 60..100" "a type is corrected in the file"
 unlike "$err" "= 100" "and a total is lifted"
+run tune --prepare --drop resin
 run tune --prepare
-like "$(types)" 'resin=free, .*heat, °C"*=real' "the corrections stay"
+like "$(types)" 'heat, °C"*=real, resin=free' "the corrections stay, also that of a column which a run has dropped"
 run tune --prepare --type resin=integer
 like "$(types) $(head -n 1 tap.err)" "^.resin=integer, [^r]*=real. warning: out/schema.csv.*resin" "until --type replaces one"
 sed -i 's/^filler,real,/filler,float,/' out/schema.csv

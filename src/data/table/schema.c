@@ -138,6 +138,16 @@ static void print_column(const orw_columns *columns, int c, const orw_schema_cor
     print_row(columns->names[c], kind, found, corrections, out);
 }
 
+/* The corrections of columns that this run does not read, such as dropped ones. */
+static void print_unused(const orw_columns *columns, const orw_schema_corrections *corrections, FILE *out) {
+    for (void *at = json_object_iter(corrections->rows); at; at = json_object_iter_next(corrections->rows, at)) {
+        const char *name = json_object_iter_key(at);
+        bool printed = json_object_get(json_object_get(columns->json, "omitted"), name) != NULL;
+        for (int c = 0; c < columns->count; c++) printed |= strcmp(columns->names[c], name) == 0;
+        if (!printed) print_row(name, "", "", corrections, out);
+    }
+}
+
 orw_status orw_schema_write(const char *path, const orw_columns *columns, const orw_schema_corrections *corrections) {
     json_t *omitted = json_object_get(columns->json, "omitted");
     ORW_LOCAL(orw_free) char *text = NULL;
@@ -149,6 +159,7 @@ orw_status orw_schema_write(const char *path, const orw_columns *columns, const 
     for (int c = 0; c < columns->count; c++) print_column(columns, c, corrections, out);
     for (void *at = json_object_iter(omitted); at; at = json_object_iter_next(omitted, at))
         print_row(json_object_iter_key(at), "id", "id: left out", corrections, out);
+    print_unused(columns, corrections, out);
     if (fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     return orw_replace_file(path, text, size);
 }
