@@ -21,10 +21,10 @@ like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: `./model`.*Reward: `br
 
 run tune --out o
 is "$status $(grep -c exporting tap.err)" "0 0" "a finished run is not exported again"
-echo mine > o/pipeline/notes
+echo mine | tee o/pipeline/notes >> o/pipeline/README.md
 run tune --out o --seed 2
 run cmp same/unet/diffusion_pytorch_model.safetensors o/$weights
-is "$status $(cat o/pipeline/notes)" "1 mine" "another run replaces the weights, and keeps the user's file"
+is "$status $(cat o/pipeline/notes) $(tail -n 1 o/pipeline/README.md)" "1 mine mine" "another run replaces the weights, and keeps what the user added"
 base=o/pipeline
 fails 'pipeline.*input' "the folder cannot be its own base model" tune --out o
 base=''

@@ -9,7 +9,7 @@
 #include "orw/textfile.h"
 #include "tune.h"
 
-#define CARD_HEADING "# A model fine-tuned by `orw tune`"
+#define CARD_END "<!-- orw tune rewrites what is above this line, and keeps what you add below. -->\n"
 
 static const char *const folders[] = {"unet", "scheduler", ""};
 static const char *const files[] = {"unet/diffusion_pytorch_model.safetensors", "unet/config.json",
@@ -42,7 +42,7 @@ static void print_usage(FILE *out, const orw_network *network) {
 
 static void print_card(FILE *out, const tune_settings *settings, const orw_network *network, const char *digest) {
     const char *text = key_or(settings, "reward.text", NULL);
-    fputs("---\nlibrary_name: diffusers\ntags:\n- orw\n---\n\n" CARD_HEADING "\n\n", out);
+    fputs("---\nlibrary_name: diffusers\ntags:\n- orw\n---\n\n# A model fine-tuned by `orw tune`\n\n", out);
     fprintf(out, "- Base model: `%s`. Its licence and its limits apply to this model too.\n",
             key_or(settings, "base.init", "none"));
     fprintf(out, "- Reward: `%s`%s%s%s\n", key_or(settings, "reward", "none"), text ? ", with the text \"" : "",
@@ -58,9 +58,12 @@ static void print_card(FILE *out, const tune_settings *settings, const orw_netwo
 static orw_status write_card(const char *path, const tune_settings *settings, const orw_network *network,
                              const char *digest) {
     ORW_LOCAL(orw_free) char *text = NULL;
+    ORW_LOCAL(orw_free) char *earlier = NULL;
     size_t size = 0;
+    const char *end = orw_text_read(path, 1 << 20, &earlier) == ORW_OK ? strstr(earlier, CARD_END) : NULL;
     FILE *out = open_memstream(&text, &size);
     if (out) print_card(out, settings, network, digest);
+    if (out) fprintf(out, "\n%s", end ? end : CARD_END);
     if (!out || fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     return orw_replace_file(path, text, size);
 }
@@ -90,7 +93,7 @@ static orw_status move_export(const char *from, const char *to) {
 static bool is_foreign(const char *folder) {
     ORW_LOCAL(orw_free) char *card = NULL;
     if (!orw_file_exists(folder) || rmdir(folder) == 0) return false;
-    return orw_text_read(ORW_FORMAT("%s/README.md", folder), 1 << 20, &card) != ORW_OK || !strstr(card, CARD_HEADING);
+    return orw_text_read(ORW_FORMAT("%s/README.md", folder), 1 << 20, &card) != ORW_OK || !strstr(card, CARD_END);
 }
 
 int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune_run *run) {

@@ -143,6 +143,10 @@ orw_status orw_tune_print_summary(const tune_request *request, const tune_settin
     ORW_LOCAL(free_rewards) rewards before = {0}, after = {0};
     ORW_CALL(read_rewards(ORW_FORMAT("%s/../base/samples/final.h5", run->folder), &before));
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->folder), &after));
+    const char *clamp = orw_dictionary_get(settings->keys, "finetune.clamp");
+    if (settings->earlier_defaults && clamp && strcmp(clamp, "true") == 0)
+        orw_warn("version 0.4.0 evaluated pictures with pixels beyond -1 and 1; if those mislead your reward, the "
+                 "comparison below is wrong, and another --out gives the right one");
     putchar('\n');
     const double sign = request->minimise ? -1 : 1;
     print_rewards(&before, &after, sign, settings->table);
