@@ -17,7 +17,7 @@ like "$status $(grep -c exporting tap.err) $(echo "$out" | tail -n 1)" '^0 1 .*o
 "$orw" export-weights o/policy.h5 same/ > log
 run diff -r -x README.md same o/pipeline
 is "$status" 0 "which is the exported policy"
-like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: `./model`.*Reward: `brightness`.*14 steps .*`abm`' "its card names base, reward and sampler"
+like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: ../model.*Reward: .brightness.*14 steps .*abm' "its card names base, reward and sampler"
 
 run tune --out o
 is "$status $(grep -c exporting tap.err)" "0 0" "a finished run is not exported again"
