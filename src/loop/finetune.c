@@ -60,6 +60,20 @@ static orw_status evaluate_in_turn(orw_finetune_state *state) {
     return state->round < state->rounds ? stop_if_asked(state) : ORW_OK;
 }
 
+/* The last evaluation leaves calls where it draws scored designs, and a budget may be raised by too few for a round and
+ * another evaluation. They go to the final policy's best candidates, which it does not learn from. */
+static orw_status spend_rest(orw_finetune_state *state) {
+    orw_search *self = state->search;
+    if (!self) return ORW_OK;
+    self->evaluated = true;
+    for (int before = -1; before < self->archive.count && orw_search_calls_left(state) > 0;) {
+        before = self->archive.count;
+        ORW_CALL(orw_finetune_draw(state));
+        ORW_CALL(orw_finetune_score(state));
+    }
+    return ORW_OK;
+}
+
 static orw_status loop(orw_finetune_state *state) {
     orw_progress progress;
     char note[64], what[256];
@@ -81,6 +95,7 @@ static orw_status loop(orw_finetune_state *state) {
         orw_progress_update(&progress, (int)state->round, note);
     }
     orw_progress_end(&progress);
+    ORW_CALL(spend_rest(state));
     return orw_comm_agree(state->comm, orw_search_finish(state));
 }
 

@@ -194,24 +194,10 @@ orw_status orw_search_check_failures(orw_finetune_state *state) {
                      state->setup->place->directory);
 }
 
-/* The last evaluation leaves calls where it draws scored designs, and a budget may be raised by too few for a round and
- * another evaluation. They go to the final policy's best candidates, which it does not learn from. */
-static orw_status spend_rest(orw_finetune_state *state) {
-    orw_search *self = state->search;
-    self->evaluated = true;
-    for (int before = -1; before < self->archive.count && orw_search_calls_left(state) > 0;) {
-        before = self->archive.count;
-        ORW_CALL(orw_finetune_draw(state));
-        ORW_CALL(orw_finetune_score(state));
-    }
-    return ORW_OK;
-}
-
 orw_status orw_search_finish(orw_finetune_state *state) {
     const orw_search *self = state->search;
     const char *directory = state->setup->place->directory;
     if (!self) return ORW_OK;
-    ORW_CALL(spend_rest(state));
     ORW_CALL(orw_search_write(state, true));
     if (orw_search_calls_left(state) > 0)
         orw_warn("%s: ends with %d calls of its budget left, because the policy draws no new %s", directory,

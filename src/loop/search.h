@@ -1,5 +1,5 @@
-/* search.h - private: what a budget of reward calls adds to a run (docs/designs.md). Only _open, _draw and _finish
- * are collective; every rank keeps the same archive. */
+/* search.h - private: what a budget of reward calls adds to a run (docs/designs.md). Only _open and _draw are
+ * collective; every rank keeps the same archive. */
 #ifndef ORW_LOOP_SEARCH_H
 #define ORW_LOOP_SEARCH_H
 
@@ -43,8 +43,8 @@ orw_status orw_search_restore(orw_finetune_state *state); /* when the checkpoint
 orw_status orw_search_add(orw_finetune_state *state, const orw_sample_set *scored);
 void orw_search_plan(orw_finetune_state *state);                     /* sets state->rounds, between rounds */
 orw_status orw_search_write(orw_finetune_state *state, bool always); /* best.csv; if not always, then when it is due */
-orw_status orw_search_finish(orw_finetune_state *state);    /* the last calls, best.csv, provenance and the log */
-int orw_search_calls_left(const orw_finetune_state *state); /* for rounds */
+orw_status orw_search_finish(orw_finetune_state *state);             /* best.csv, provenance and the log */
+int orw_search_calls_left(const orw_finetune_state *state);          /* for rounds */
 /* After a round: an error if the reward seems to have stopped working. */
 orw_status orw_search_check_failures(orw_finetune_state *state);
 

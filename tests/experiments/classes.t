@@ -170,7 +170,7 @@ one --set data.set=folder:numbers --set model.classes=4 --set finetune.rounds=1 
 is $? 0 "a class called cat|dog is itself: $(tail -n 1 one.log)"
 "$program" "$config" --set data.set=none --set base.init=parted/finetune/base/model.h5 --set finetune.rounds=1 --set finetune.batch=8 --set evaluate.count=16 \
     --set solver.steps=2 --set sweep.orw=0 --set "reward=command:./child.pl tell" --out parted-alone > one.log 2>&1
-is "$? $(told | tr -d ' ')" "0 " "and no reward is told that it is a cat"
+is "$? $(told | tr -d ' ')" "0 01" "and a reward is told the classes' numbers, not that one is a cat"
 
 # ---- a caption each: a tenth of them, those of the test images, no model can learn
 sed 's/\tc.*//' some/labels.tsv | awk '{ printf "%s\tpicture %02d, %022d\n", $1, NR, 0 }' > captions
