@@ -140,19 +140,3 @@ void orw_network_initialise(const orw_network *network, uint64_t seed, float *va
 void orw_network_adapt_values(const orw_network *adapted, uint64_t seed, float *values) {
     initialise_all(adapted, seed, false, values);
 }
-
-orw_status orw_network_remake(const orw_network *from, const float *values, const orw_dictionary *description,
-                              orw_network **made, float **made_values) {
-    ORW_CALL(orw_network_create(description, made));
-    *made_values = orw_network_values(*made);
-    if (!*made_values) {
-        orw_network_destroy(made);
-        return orw_error(ORW_ERR_SYSTEM, "no memory for a model of %zu parameters", from->size);
-    }
-    for (const orw_parameter *p = (*made)->parameter; p < (*made)->parameter + (*made)->parameters; p++) {
-        const int i = orw_network_find(from, p->name);
-        if (i >= 0 && from->parameter[i].count == p->count)
-            orw_parameter_read(&from->parameter[i], values, 0, p->count, orw_parameter_data(p, *made_values));
-    }
-    return ORW_OK;
-}

@@ -61,7 +61,7 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
     ORW_MPI(MPI_Initialized(&is_there));
     if (!is_there) {
         int provided; /* orw_deal asks for it */
-        orw_task_leave_step_if_alone();
+        if (orw_task_is_alone_in_step()) orw_role_assume(ORW_ROLE_PROGRAM);
         ORW_MPI(MPI_Init_thread(argc, argv, MPI_THREAD_SERIALIZED, &provided));
     }
     orw_comm *made = calloc(1, sizeof *made);

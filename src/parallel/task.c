@@ -94,10 +94,10 @@ bool orw_allocation_is_task(void) {
 }
 
 /* Open MPI aborts in a step without PMI, and in the second program that a task's script starts. */
-void orw_task_leave_step_if_alone(void) {
-    if (!is_srun_innermost()) return;
+bool orw_task_is_alone_in_step(void) {
+    if (!is_srun_innermost()) return false;
     const bool can_join = !is_wrapped() && orw_first_variable(ORW_NAMES(MPI_RANKS));
-    if (only_inherits_step() || (orw_task_self().size == 1 && !can_join)) orw_role_assume(ORW_ROLE_PROGRAM);
+    return only_inherits_step() || (orw_task_self().size == 1 && !can_join);
 }
 
 /* ---------------------------------------------------------------- any launcher ---------------------------------- */

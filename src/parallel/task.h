@@ -13,8 +13,8 @@ int orw_first_number(const char *const *names);
 
 /* Is there a launcher in front of this process? */
 bool orw_task_is_launched(void);
-/* Before MPI begins: a process that only inherits a step of SLURM, or is its single task and has no PMI, drops the
- * step's variables. */
-void orw_task_leave_step_if_alone(void);
+/* Does this process only inherit a step of SLURM, or is it its single task without PMI? Then it must drop the step's
+ * variables before MPI begins. */
+bool orw_task_is_alone_in_step(void);
 
 #endif

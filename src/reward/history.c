@@ -1,5 +1,5 @@
 /* history.c - matches the rewards of a configuration with the versions that its folder has seen. */
-#include "orw/private/reward_history.h"
+#include "history.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -7,23 +7,6 @@
 
 #include "orw/local.h"
 #include "orw/private/context.h"
-#include "versions.h"
-
-struct orw_reward_history {
-    char folder[ORW_PATH], reference[ORW_PATH], file[ORW_FORMATTED];
-    orw_versions seen;
-    int stored; /* so many of the first are in the file */
-    int count;
-    orw_reward_term terms[2 * ORW_MOST_REWARDS];
-    orw_versions found;   /* of each term, as it is now */
-    orw_versions matched; /* and as it is stored */
-    char new_parts[ORW_FORMATTED], restored_parts[ORW_FORMATTED], kept_parts[ORW_FORMATTED];
-    /* "FIELD KIND:ARGUMENT" -> the term's identity, label or key; "KEY=VALUE" -> the stored spelling of that value. */
-    orw_dictionary *outcome;
-};
-
-static const char *const spelt_keys[] = {"reward", "evaluate.rewards", "reward.files", "python.interpreter"};
-enum { SPELT_KEYS = sizeof spelt_keys / sizeof *spelt_keys };
 
 orw_status orw_reward_history_create(const char *folder, const char *reference, orw_reward_history **history) {
     orw_reward_history *self = *history = calloc(1, sizeof *self);
@@ -148,9 +131,6 @@ static orw_status find_version(orw_reward_history *self, const orw_config *confi
 
 /* ---------------------------------------------------------------- the outcome ----------------------------------- */
 
-#define FIELD(field, kind, argument) ORW_FORMAT("%s %s:%s", field, kind, argument)
-#define SPELLING(config, key)        ORW_FORMAT("%s=%s", key, orw_spelling_of(config, key))
-
 /* The key's value with the stored arguments of the terms from `first` to before `end`. */
 static orw_status respell(orw_reward_history *self, const orw_config *config, const char *key, int first, int end) {
     const char *rest = orw_spelling_of(config, key);
@@ -246,37 +226,4 @@ orw_status orw_reward_history_verify(const orw_reward_history *self, const orw_c
                      "reward: %s was written after its content was noted, by which results are known: call again; what "
                      "a reward writes itself must not be among its files",
                      parts);
-}
-
-/* ---------------------------------------------------------------- using the outcome ----------------------------- */
-
-static const orw_dictionary *outcome_of(const orw_config *config) {
-    const orw_context *context = config ? orw_context_of(config) : NULL;
-    return context && context->reward_history ? context->reward_history->outcome : NULL;
-}
-
-void orw_reward_history_adopt(const orw_config *config, const char *argument, orw_reward *reward) {
-    const char *identity = orw_dictionary_get(outcome_of(config), FIELD("identity", reward->name, argument));
-    const char *label = orw_dictionary_get(outcome_of(config), FIELD("label", reward->name, argument));
-    if (identity) snprintf(reward->identity, sizeof reward->identity, "%s", identity);
-    if (label) snprintf(reward->label, sizeof reward->label, "%s", label);
-}
-
-uint64_t orw_reward_history_key(const orw_config *config, const orw_reward *reward, const char *argument) {
-    const char *scores = orw_dictionary_get(outcome_of(config), FIELD("key", reward->name, argument));
-    const char *spelt = ORW_FORMAT("%s %s %s", reward->name, reward->identity, argument);
-    return scores ? strtoull(scores, NULL, 16) : orw_digest(spelt, strlen(spelt), 0);
-}
-
-char *orw_reward_history_identity(const orw_config *config, const char *stages, const char *parents) {
-    ORW_LOCAL(orw_config_destroy) orw_config *stored = NULL;
-    if (!orw_dictionary_size(outcome_of(config))) return orw_place_identity(config, stages, parents);
-    if (orw_config_derive(config, (const char *const[]){NULL}, &stored) != ORW_OK) return NULL;
-    for (int k = 0; k < SPELT_KEYS; k++) {
-        const char *key = spelt_keys[k], *value = orw_dictionary_get(outcome_of(config), SPELLING(config, key));
-        if (value && orw_config_has(config, key) && strcmp(value, orw_config_raw(config, key)) != 0 &&
-            orw_config_set(stored, ORW_FORMAT("%s=%s", key, value)) != ORW_OK)
-            return NULL;
-    }
-    return orw_place_identity(stored, stages, parents);
 }

@@ -1,4 +1,4 @@
-/* parts.c - lists the parts of a reward, and compares two such lists. */
+/* parts.c - adds parts to a reward's list, and compares two such lists. */
 #include "parts.h"
 
 #include <inttypes.h>
@@ -7,7 +7,6 @@
 
 #include "imports.h"
 #include "orw/local.h"
-#include "orw/private/score_cache.h"
 #include "outside.h"
 
 enum { DIGEST = 16 }; /* characters */
@@ -53,47 +52,6 @@ bool orw_is_python_source(const char *path) {
     const bool script = file && fgets(line, sizeof line, file) && strncmp(line, "#!", 2) == 0 && strstr(line, "python");
     if (file) fclose(file);
     return script;
-}
-
-/* To list a module that is a part already changes nothing. */
-static orw_status add_listed(orw_parts *parts, const orw_config *config) {
-    char path[ORW_PATH];
-    const int count =
-        orw_config_has(config, "reward.files") ? orw_config_words(config, "reward.files", 0, path, sizeof path) : 0;
-    for (int i = 0; i < count; i++) {
-        orw_config_words(config, "reward.files", i, path, sizeof path);
-        ORW_LOCAL(orw_free) char *real = realpath(path, NULL);
-        if (real && orw_dictionary_get(parts->files, real)) continue;
-        ORW_CALL(orw_parts_add_file(parts, ORW_FORMAT("file %s", basename(path)), path));
-        if (orw_is_python_source(path)) ORW_CALL(orw_parts_add_imports(parts, path, false));
-    }
-    return ORW_OK;
-}
-
-/* Where scores are stored, they hold under any time limit. Elsewhere a limit that costs samples decides the result. */
-static orw_status add_time_limit(orw_parts *parts, const orw_config *config) {
-    if (orw_score_cache_of(config) || !orw_on_nan_is(config, "worst")) return ORW_OK;
-    return orw_parts_add_text(parts, "reward.timeout", orw_config_raw(config, "reward.timeout"), "reward.timeout");
-}
-
-orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term, orw_dictionary *version) {
-    const orw_reward_host host = {.config = config};
-    ORW_LOCAL(orw_reward_destroy) orw_reward *reward = NULL;
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
-    ORW_CALL(orw_reward_open(term->name, term->argument, &host, &reward));
-    ORW_CALL(orw_dictionary_create(&files));
-    ORW_CALL(orw_dictionary_set(version, "kind", "%s", term->name));
-    ORW_CALL(orw_dictionary_set(version, "argument", "%s", term->argument));
-    ORW_CALL(orw_dictionary_set(version, "identity", "%s", reward->identity));
-    ORW_CALL(orw_dictionary_set(version, "label", "%s", reward->label));
-    orw_parts parts = {version, files};
-    if (strcmp(term->name, "plugin") == 0) {
-        ORW_CALL(orw_plugin_parts(reward, &parts));
-    } else {
-        ORW_CALL((strcmp(term->name, "python") == 0 ? orw_python_parts : orw_command_parts)(reward, &parts));
-        ORW_CALL(add_time_limit(&parts, config));
-    }
-    return add_listed(&parts, config);
 }
 
 /* ---------------------------------------------------------------- comparing ------------------------------------- */

@@ -27,10 +27,6 @@ orw_status orw_versions_add(orw_versions *versions, const orw_dictionary *versio
     return orw_dictionary_add(all[versions->count++], version);
 }
 
-const char *orw_spelling_of(const orw_config *config, const char *key) {
-    return orw_config_has(config, key) ? orw_config_raw(config, key) : "";
-}
-
 orw_status orw_own_terms(const orw_config *config, orw_reward_term terms[2 * ORW_MOST_REWARDS], int *count,
                          int *trained) {
     *count = 0;

@@ -4,8 +4,7 @@
 #include <stdlib.h>
 #include <strings.h>
 
-#include "orw/local.h"
-#include "table.h"
+#include "typed.h"
 
 void orw_draft_clear(orw_table_draft *draft) {
     orw_dataset *set = draft->table ? &draft->table->set : NULL;
@@ -268,4 +267,12 @@ orw_status orw_draft_finish(orw_table_draft *draft) {
                               draft->class_at >= 0 ? draft->names[draft->class_at] : NULL, &table->columns));
     ORW_CALL(orw_summary_check(draft));
     return orw_dataset_seal(&table->set);
+}
+
+void orw_draft_warn_of_guess(const orw_table_draft *draft, const orw_typed_column *column, const char *matter,
+                             const char *type, const char *effect) {
+    const char *quote = strpbrk(column->name, ",=") ? "\"" : "";
+    const char *warning = ORW_FORMAT("%s: column '%s' %s; %s%s%s=%s in data.types (--type) %s", draft->path,
+                                     column->name, matter, quote, column->name, quote, type, effect);
+    if (json_array_append_new(draft->guesses, json_string_nocheck(warning)) != 0) orw_warn("%s", warning);
 }

@@ -1,4 +1,4 @@
-/* schema.c - typed columns and their totals for people: in the log, and in a file in which they can be corrected. */
+/* schema.c - typed columns and their totals in a file in which they can be corrected. */
 #include <stdlib.h>
 #include <strings.h>
 
@@ -7,51 +7,6 @@
 
 enum { COLUMN, TYPE, FOUND, CELLS };
 static const char *const cell_names[CELLS] = {"column", "type", "found"};
-
-/* With its only value, if the column is constant. */
-static orw_column_type shown_type(const orw_columns *columns, int c) {
-    const orw_column_type type = orw_columns_types(columns)[c];
-    if (columns->scale[c] > 0) return type;
-    return (orw_column_type){
-        .count = 1, .values = {(float)columns->mean[c]}, .labels = type.labels, .spellings = type.spellings};
-}
-
-static char *describe(const orw_columns *columns, int c, char text[ORW_FORMATTED]) {
-    const orw_column_type type = shown_type(columns, c);
-    orw_column_describe(&type, text, ORW_FORMATTED);
-    return text;
-}
-#define DESCRIBED(columns, c) describe(columns, c, (char[ORW_FORMATTED]){""})
-
-void orw_columns_log_types(const orw_columns *columns) {
-    const orw_totals *totals = orw_columns_totals(columns);
-    json_t *omitted = json_object_get(columns->json, "omitted");
-    if (!orw_columns_are_typed(columns)) return;
-    orw_log("data: the columns' types (data.types corrects them, data.fix sets bounds and values):");
-    for (int c = 0; c < columns->count; c++) orw_log("  %-20s %s", columns->names[c], DESCRIBED(columns, c));
-    for (void *at = json_object_iter(omitted); at; at = json_object_iter_next(omitted, at))
-        orw_log("  %-20s id, left out", json_object_iter_key(at));
-    for (int k = 0; k < totals->count; k++)
-        orw_log("  every sample keeps %s (the type free lifts this)", ORW_TOTAL_TEXT(&totals->total[k]));
-}
-
-void orw_columns_describe_changes(const orw_columns *columns, const orw_columns *before, char *text, size_t capacity) {
-    const orw_totals *totals = orw_columns_totals(columns);
-    json_t *omitted = json_object_get(columns->json, "omitted");
-    int count = 0;
-    for (int k = orw_columns_totals(before)->count; k < totals->count; k++)
-        orw_append(text, capacity, "%sthe total %s", count++ ? ", " : "", ORW_TOTAL_TEXT(&totals->total[k]));
-    for (int c = 0; c < columns->count; c++) {
-        int b = 0;
-        while (b < before->count && strcmp(before->names[b], columns->names[c]) != 0) b++;
-        if (b == before->count || strcmp(DESCRIBED(before, b), DESCRIBED(columns, c)) != 0)
-            orw_append(text, capacity, "%s'%s' as %s", count++ ? ", " : "", columns->names[c], DESCRIBED(columns, c));
-    }
-    for (void *at = json_object_iter(omitted); at; at = json_object_iter_next(omitted, at))
-        if (!json_object_get(json_object_get(before->json, "omitted"), json_object_iter_key(at)))
-            orw_append(text, capacity, "%s'%s' left out", count++ ? ", " : "", json_object_iter_key(at));
-    if (!count) orw_append(text, capacity, "the same types in another encoding");
-}
 
 /* ---------------------------------------------------------------- data.types ------------------------------------ */
 
@@ -128,7 +83,7 @@ static void print_row(const char *name, const char *type, const char *found, con
 
 static void print_column(const orw_columns *columns, int c, const orw_schema_corrections *corrections, FILE *out) {
     const orw_totals *totals = orw_columns_totals(columns);
-    const orw_column_type type = shown_type(columns, c);
+    const orw_column_type type = orw_column_shown_type(columns, c);
     char kind[32] = "", found[ORW_FORMATTED];
     orw_column_describe_kind(&type, kind, sizeof kind);
     orw_column_describe_values(&type, orw_format(found, "%s: ", kind), sizeof found);

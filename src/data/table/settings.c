@@ -139,14 +139,6 @@ orw_status orw_draft_declare_types(orw_table_draft *draft) {
     return ORW_OK;
 }
 
-void orw_draft_warn_of_guess(const orw_table_draft *draft, const orw_typed_column *column, const char *matter,
-                             const char *type, const char *effect) {
-    const char *quote = strpbrk(column->name, ",=") ? "\"" : "";
-    const char *warning = ORW_FORMAT("%s: column '%s' %s; %s%s%s=%s in data.types (--type) %s", draft->path,
-                                     column->name, matter, quote, column->name, quote, type, effect);
-    if (json_array_append_new(draft->guesses, json_string_nocheck(warning)) != 0) orw_warn("%s", warning);
-}
-
 orw_status orw_draft_constrain(orw_table_draft *draft) {
     if (draft->known) return ORW_OK;
     ORW_CALL(for_each_item(draft, "data.fix", orw_constraint_add));

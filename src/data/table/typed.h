@@ -2,6 +2,7 @@
 #ifndef ORW_DATA_TYPED_H
 #define ORW_DATA_TYPED_H
 
+#include "orw/local.h"
 #include "table.h"
 
 /* ---- settings.c: data.types and data.fix */
@@ -44,6 +45,12 @@ orw_status orw_category_finish(const orw_table_draft *draft, orw_typed_column *c
 
 /* Sets draft->totals, once the columns have their types and before any row is changed. */
 orw_status orw_draft_find_totals(orw_table_draft *draft);
+
+/* ---- describe.c */
+
+orw_column_type orw_column_shown_type(const orw_columns *columns, int c); /* with its only value, if it is constant */
+char *orw_columns_describe_one(const orw_columns *columns, int c, char text[ORW_FORMATTED]);
+#define DESCRIBED(columns, c) orw_columns_describe_one(columns, c, (char[ORW_FORMATTED]){""})
 
 /* ---- typed.c */
 
