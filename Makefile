@@ -70,13 +70,14 @@ OBJECTS   += $(BUILD)/obj/src/encoder/text/pieces.o
 LDLIBS    += $(PIECES_LIBS)
 endif
 
-.PHONY: FORCE help build install install-built shared dist check check-nodes bench chaos faults format fuzz fuzzers lint sanitize clean
+.PHONY: FORCE help build install install-built shared dist wheel check check-nodes bench chaos faults format fuzz fuzzers lint sanitize clean
 .DELETE_ON_ERROR:
 .PRECIOUS: $(BUILD)/obj/%.o # of programs that are linked by pattern rules
 help:
 	@echo "make build      the library, $(BUILD)/bin/orw and the experiments' drivers"
 	@echo "make install    to PREFIX=/usr/local: programs, library (SHARED=no: static alone), headers, profiles, data, manual, completion"
 	@echo "make dist       a tarball of the sources that builds without git"
+	@echo "make wheel      a wheel for pip in $(BUILD)/wheel, with the programs and their libraries (on Debian)"
 	@echo "make check      build and run the tests (TAP, under prove)"
 	@echo "make check-nodes  as root: srun on two nodes that split, crash and run out of time (ten minutes)"
 	@echo "make bench      time the kernels, the models and the loop"
@@ -211,6 +212,8 @@ shared: $(BUILD)/$(SONAME)
 endif
 $(BUILD)/$(SONAME): $(LIBRARY)
 	$(CC) -shared $(LDFLAGS) -Wl,-soname,$(@F) -Wl,-z,defs -o $@ -Wl,--whole-archive $< -Wl,--no-whole-archive $(LDLIBS)
+wheel: build
+	@BUILD='$(BUILD)' scripts/make/wheel.sh '$(BUILD)/wheel'
 # What git knows, as it was committed last; it builds without git.
 dist:
 	@mkdir -p $(BUILD)

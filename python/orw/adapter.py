@@ -15,6 +15,7 @@ import re
 import struct
 import sys
 import traceback
+import typing
 from types import ModuleType
 from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Iterator, Mapping, Sequence
 
@@ -22,10 +23,14 @@ if TYPE_CHECKING:
     from numpy import float32
     from numpy.typing import NDArray
     from pandas import DataFrame
+    from PIL.Image import Image
 
 HEADER = struct.Struct("<4s6I2fI")
 # In place of a count, before a text of TEXT bytes: nothing can be scored; this request cannot (src/reward/child.c).
 REFUSED, RAISED, TEXT = b"ORWE", b"ORWX", 512
+# The annotations by which a function asks for images in another form than a NumPy array, and their usual spellings.
+TENSOR, PILLOW = "torch.Tensor", "list[PIL.Image.Image]"
+SPELLINGS = {TENSOR: r"(torch\.)?(Float)?Tensor", PILLOW: r"(\w+\.)*(list|List|Sequence|Iterable)\[(PIL\.)?(Image\.)?Image\]"}
 # What the workers of a process pool import in place of a file that they could not import themselves.
 STUB = """\
 __file__ = {path!a}
@@ -63,13 +68,15 @@ def advice(error: BaseException, shape: Sequence[int] = ()) -> str:
         return "; expected the classes and functions of a pickle to be defined or imported in this file before it is loaded"
     if len(shape) == 2 and re.search("only integers, slices|ndarray' object has no attribute", str(error)):
         return f"; {batch_advice(shape)}; for columns by name, annotate it: def reward(table: pandas.DataFrame)"
+    if len(shape) == 4 and re.search("ndarray' object has no attribute|Tensor, not numpy|numpy.ndarray, Parameter", str(error)):
+        return f"; its argument is a NumPy array of shape {shape}; for another form, annotate it with {TENSOR} or {PILLOW}"
     if shape and (isinstance(error, (IndexError, TypeError)) or re.search(r"to unpack|truth value|\b(ax[ei]s|dim|shape)", str(error))):
         return f"; {batch_advice(shape)}"
     return ""
 
 
 def batch_advice(shape: Sequence[int]) -> str:
-    return f"its argument is a batch of shape {shape}, so a function of one sample needs a loop: [f(x) for x in samples]"
+    return f"its argument is a batch{f' of shape {shape}' if shape else ''}, so a function of one sample needs a loop: [f(x) for x in samples]"
 
 
 class MainModule(ModuleType):
@@ -165,6 +172,46 @@ def takes_frame(function: Callable[..., object], columns: dict[str, Any]) -> boo
         return "types" in columns and first.name in ("table", "frame", "df")
     annotation = first.annotation.__name__ if isinstance(first.annotation, type) else str(first.annotation)
     return bool(columns) and re.fullmatch(r"(\w+\.)*DataFrame", annotation.strip("'")) is not None
+
+
+def image_type(function: Callable[..., object]) -> str:
+    """TENSOR or PILLOW, if the annotation of the function's first parameter asks for it; otherwise the empty text."""
+    if isinstance(function, getattr(sys.modules.get("torch.nn"), "Module", ())):
+        function = getattr(function, "forward")
+    try:
+        annotation = next(iter(inspect.signature(function).parameters.values())).annotation
+    except (TypeError, ValueError, StopIteration):
+        return ""
+    if isinstance(annotation, str):
+        inner = inspect.unwrap(getattr(function, "func", function))
+        with contextlib.suppress(Exception):  # it may name what is imported only for a type checker
+            annotation = eval(annotation, dict(getattr(inner, "__globals__", None) or getattr(inner.__call__, "__globals__")))
+    if isinstance(annotation, type) and not typing.get_args(annotation):
+        annotation = f"{annotation.__module__}.{annotation.__name__}"
+    text = re.sub(r"<module '([\w.]+)'.*>|ForwardRef\((.*)\)", r"\1\2", str(annotation)).replace("'", "")
+    return next((kind for kind, pattern in SPELLINGS.items() if re.fullmatch(pattern, text)), "")
+
+
+def as_pillow(pixels: NDArray[Any]) -> list[Image]:
+    """From uint8 [N, H, W, C]."""
+    import PIL.Image
+
+    return [PIL.Image.fromarray(image[..., 0] if image.shape[-1] == 1 else image) for image in pixels]
+
+
+def as_images(samples: NDArray[float32], kind: str) -> Any:
+    """Images as diffusers' pipelines return them for the output types "pt" and "pil"."""
+    unit = (samples / 2 + 0.5).clip(0, 1)
+    if kind == PILLOW:
+        return as_pillow((unit * 255).round().astype("uint8"))
+    return importlib.import_module("torch").from_numpy(unit.transpose(0, 3, 1, 2).copy())
+
+
+def require(module: str, name: str, argument: str) -> None:
+    try:
+        importlib.import_module(module)
+    except ImportError:
+        raise Refusal(f"{name} takes {argument}, but {sys.executable} has no {module}; expected it installed, or another python.interpreter") from None
 
 
 def as_printed(value: float) -> float:
@@ -269,7 +316,7 @@ def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
     return result
 
 
-def check_scalar(call: Callable[..., Any], name: str, samples: NDArray[float32], captions: list[str]) -> None:
+def check_scalar(call: Callable[..., Any], name: str, samples: NDArray[float32], captions: list[str], shape: Sequence[int]) -> None:
     """Tries a function that returned a scalar for a batch of one on a batch of two: it may have read the wrong axes."""
     try:
         found = call(samples.repeat(2, axis=0), captions[:1] * 2)
@@ -278,7 +325,7 @@ def check_scalar(call: Callable[..., Any], name: str, samples: NDArray[float32],
     try:
         as_scores(found, 2, name)
     except Refusal:
-        raise Refusal(f"{name} returned a scalar for 2 samples, expected one number each; {batch_advice(samples.shape)}") from None
+        raise Refusal(f"{name} returned a scalar for 2 samples, expected one number each; {batch_advice(shape)}") from None
 
 
 def requests(source: BinaryIO) -> Iterator[tuple[NDArray[float32], list[str]]]:
@@ -317,13 +364,13 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
     columns = json.loads(description)
     framed = takes_frame(function, columns)
     if framed:
-        try:
-            import pandas  # noqa: F401
-        except ImportError:
-            raise Refusal(f"{name} takes a table, but {sys.executable} has no pandas; expected it installed, or another python.interpreter") from None
+        require("pandas", name, "a table")
+    kind = "" if columns else image_type(function)
+    if kind:
+        require("torch" if kind == TENSOR else "PIL", name, kind)
 
     def call(samples: NDArray[float32], captions: list[str]) -> object:
-        batch: Any = as_frame(samples, columns) if framed else samples
+        batch: Any = as_frame(samples, columns) if framed else as_images(samples, kind) if kind and samples.ndim == 4 else samples
         if framed and "class" in columns and "captions" in flags:
             batch[columns["class"]] = [caption if "classes" in columns else int(caption) for caption in captions]
         found = without_details(function(batch, captions=captions) if captioned else function(batch), len(samples))
@@ -333,13 +380,13 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
     shown = set()
     trial, checked = "trial" in flags, "budget" in flags
     for samples, captions in requests(source):
-        count = len(samples)
+        count, shape = len(samples), () if kind else samples.shape
         try:
             found = call(samples, captions)
         except (Exception, SystemExit) as error:
             # A simulator may well reject the samples of a trial, but these errors are not theirs.
             mistake = trial and isinstance(error, (NameError, ImportError))
-            hint = advice(error, samples.shape if trial and not framed else ())
+            hint = advice(error, shape if trial and not framed else ())
             place = type(error), *((frame.f_code, line) for frame, line in traceback.walk_tb(error.__traceback__))
             if place not in shown and (mistake or "quiet" not in flags):
                 shown.add(place)
@@ -355,10 +402,10 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
         try:
             scores = as_scores(found, count, name)
         except Refusal as refusal:
-            raise Refusal(f"{refusal}; {batch_advice(samples.shape)}") if trial and found is not None else refusal
+            raise Refusal(f"{refusal}; {batch_advice(shape)}") if trial and found is not None else refusal
         if trial and scores.ndim == 0 and not math.isnan(scores) and not checked:
             checked = True
-            check_scalar(call, name, samples, captions)
+            check_scalar(call, name, samples, captions, shape)
         answer(struct.pack("<I", count) + scores.tobytes())
 
 

@@ -106,7 +106,8 @@ class Parts:
         if type(value) is np.ndarray and value.dtype.names:  # the padding between fields is not initialised
             return [value.dtype.names, *(value[name] for name in value.dtype.names)]
         if isinstance(value, getattr(sys.modules.get("torch"), "Tensor", ())):  # its pickle has an address
-            return [str(value.dtype), value.detach().cpu().to_dense().double().numpy()]
+            flat = value.detach().cpu().to_dense().contiguous().reshape(-1)  # a network's weights are hashed without a copy
+            return [str(value.dtype), tuple(value.shape), hashlib.sha256(flat.view(sys.modules["torch"].uint8).numpy()).hexdigest()]
         reducer = self.reducers.get(type(value))
         reduced = reducer(value) if reducer else value.__reduce_ex__(4)
         if isinstance(reduced, str):

@@ -1,6 +1,7 @@
 #!/bin/sh
 # python.sh [DIR] - installs the Python package with NumPy, pandas, h5py and TensorBoard into a virtual environment, DIR (default build/python,
-# where the tests look; elsewhere: ORW_VENV=DIR). Needs the network, unless DIR is up to date.
+# where the tests look; elsewhere: ORW_VENV=DIR). The programs are left out, since the tests use those of the build.
+# Needs the network, unless DIR is up to date.
 set -eu
 unset CDPATH
 root=$(cd "$(dirname "$(readlink -f "$0")")/../.." && pwd)
@@ -13,7 +14,7 @@ wanted=$({ realpath -m "$where"; grep '^version:' "$root/CITATION.cff"; cat "$ro
 if [ "$wanted" = "$(cat "$where/installed" 2> /dev/null)" ] && "$where/bin/python" -I -c 'import numpy' 2> /dev/null; then exit; fi
 rm -f "$where/installed"
 python3 -m venv "$where" || die "$where: no virtual environment was made, expected python3 with venv (Debian: python3-venv)"
-"$where/bin/python" -m pip install --quiet --disable-pip-version-check --no-compile "${root}[tensorboard]" || die "pip failed, see above"
+ORW_ENGINE=no "$where/bin/python" -m pip install --quiet --disable-pip-version-check --no-compile "${root}[tensorboard]" || die "pip failed, see above"
 # Compiles only the modules that are used, which is faster than pip's compiling all.
 "$where/bin/python" -I -c 'from orw import runs; import tensorboard.backend.event_processing.event_multiplexer' || die "$where: the package cannot be imported, see above"
 echo "$wanted" > "$where/installed"

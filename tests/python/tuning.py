@@ -86,7 +86,7 @@ class Tune(unittest.TestCase):
         Path("taken/inputs/table.csv").write_text("mine")
         with self.assertRaisesRegex(orw.TuneError, "table.csv"):
             orw.tune(FRAME, len, out="taken")
-        with orw.tuning.locked(Path("busy/inputs/.lock"), Path("busy")), self.assertRaisesRegex(orw.TuneError, "another program"):
+        with orw.inputs.locked(Path("busy/inputs/.lock"), Path("busy")), self.assertRaisesRegex(orw.TuneError, "another program"):
             orw.tune(FRAME, len, out="busy")
         self.assertEqual(os.listdir("busy/inputs"), [".lock"])
 

@@ -1,0 +1,149 @@
+"""What orw.tune writes into OUT/inputs for the program: above all the function, as a file that it can import."""
+from __future__ import annotations
+
+import contextlib
+import fcntl
+import functools
+import hashlib
+import inspect
+import keyword
+import sys
+import sysconfig
+import time
+from collections.abc import Callable, Iterator
+from pathlib import Path
+from typing import Any
+
+from .adapter import image_type
+from .frames import Schema
+from .parts import Parts, digest
+from .program import TuneError
+
+HEADING = '"""Written by orw.tune: the function that it was given, pickled."""\n'
+# The program compares the parts and the modules with those of earlier calls (src/reward/python.c).
+PREAMBLE = HEADING + """{parts}import os
+import pickle
+import sys
+
+
+def modules_needed():
+    import {modules}
+
+
+sys.path[:0] = os.environ.get("ORW_PYTHON_PATH", "").split(os.pathsep)
+"""
+TABLE_REWARD = """function = pickle.loads({pickled!r})
+restore = pickle.loads({restore!r})
+
+
+def reward(table: "pandas.DataFrame"):
+    return function(restore(table))
+"""
+# The function may hold a network, which is too large for a literal.
+IMAGE_REWARD = """with open(os.path.splitext(__file__)[0] + ".pickle", "rb") as file:
+    reward = pickle.load(file)
+"""
+
+
+def digest_of_own_modules() -> str:
+    """Of all that the user has imported. Release 0.4.0 knew a function by this and its pickle."""
+    library = Path(sysconfig.get_path("stdlib")).resolve()
+    files = {getattr(module, "__dict__", {}).get("__file__") for name, module in list(sys.modules.items())
+             if name.split(".")[0] not in ("__main__", "__mp_main__", "orw")}
+    total = hashlib.sha256()
+    for path in sorted(Path(file).resolve() for file in files if isinstance(file, str) and "-packages/" not in file):
+        if library not in path.parents and path.is_file():
+            total.update(path.read_bytes())
+    return total.hexdigest()
+
+
+@contextlib.contextmanager
+def pickling() -> Iterator[Any]:
+    import cloudpickle  # reading results does not need it
+
+    try:
+        yield cloudpickle
+    except OSError:
+        raise
+    except Exception as error:
+        raise TuneError(f"the function cannot be sent to another process ({error}); open files and connections inside it") from error
+
+
+def preamble(function: object, further: dict[str, str]) -> str:
+    """The beginning of a reward's file, which lists the function's parts and the `further` ones."""
+    with pickling() as cloudpickle:
+        try:
+            parts = Parts(function, cloudpickle.CloudPickler.dispatch_table)
+            digests, modules = parts.digests, parts.modules
+        except Exception:  # such as objects that are nested too deeply; a change is then at worst reported in vain
+            digests, modules = {"the function's pickle": digest(cloudpickle.dumps(function))}, set(sys.modules)
+    names = {name for name in modules if all(word.isidentifier() and not keyword.iskeyword(word) for word in name.split("."))}
+    return PREAMBLE.format(parts="".join(f"# part {value} {name}\n" for name, value in {**digests, **further}.items()),
+                           modules=", ".join(sorted(names | {"pickle"})))
+
+
+def table_reward(function: Callable[..., object], schema: Schema) -> str:
+    """The source of a reward's file."""
+    with pickling() as cloudpickle:
+        pickled = cloudpickle.dumps(function)
+    return preamble(function, {}) + TABLE_REWARD.format(pickled=pickled, restore=schema.pickled_restore())
+
+
+def with_annotation(function: Callable[..., object], annotation: str) -> Callable[..., object]:
+    """Another process could not resolve the names in the function's own annotation."""
+    if not annotation:
+        return function
+    first, *others = (one.replace(annotation=one.empty) for one in inspect.signature(function).parameters.values())
+    wrapper = functools.partial(function)
+    vars(wrapper)["__signature__"] = inspect.Signature([first.replace(annotation=annotation), *others])
+    return wrapper
+
+
+def image_reward(function: Callable[..., object]) -> tuple[str, bytes]:
+    """The source of a reward's file, and the pickle that it expects beside it."""
+    annotation = image_type(function)
+    with pickling() as cloudpickle:
+        pickled = cloudpickle.dumps(with_annotation(function, annotation))
+    return preamble(function, {"the function's annotation": digest(annotation)}) + IMAGE_REWARD, pickled
+
+
+def is_stored_without_parts(path: Path, module: str) -> bool:
+    """Whether release 0.4.0 has written the same function to `path`."""
+    stored = path.read_text(encoding="utf-8") if path.exists() else ""
+    pickled = next(line for line in module.splitlines() if line.startswith("function = "))
+    return "may import have the digest" in stored and pickled in stored and digest_of_own_modules() in stored
+
+
+@contextlib.contextmanager
+def locked(path: Path, out: Path) -> Iterator[None]:
+    """As src/cli/tune/out.c does it. Without locks in the file system, the program warns."""
+    deadline = time.monotonic() + 2
+    path.parent.mkdir(parents=True, exist_ok=True)
+    with open(path, "a") as file:
+        while True:
+            try:
+                fcntl.flock(file, fcntl.LOCK_EX | fcntl.LOCK_NB)
+            except BlockingIOError:
+                if time.monotonic() > deadline:
+                    raise TuneError(f"{out}: another program is at work there; expected it to end, or another `out`") from None
+                time.sleep(0.05)
+                continue
+            except OSError:
+                pass
+            break
+        yield
+
+
+@contextlib.contextmanager
+def writing_inputs(out: Path, call: contextlib.ExitStack) -> Iterator[Path]:
+    """The folder for the inputs. The program takes the lock of `out` next, so a second one guards them until `call` ends."""
+    inputs = out / "inputs"
+    reward = inputs / "pickled_reward.py"
+    if not (reward.exists() and reward.read_bytes().startswith(HEADING.strip().encode())):
+        for path in (reward, reward.with_suffix(".pickle"), inputs / "table.csv"):
+            if path.exists():
+                raise TuneError(f"{path}: was not written by orw.tune, which would replace it; expected it moved, or another `out`")
+    with locked(out / ".tune.lock", out):
+        call.enter_context(locked(inputs / ".lock", out))
+        with locked(out / "tune/.lock", out) if (out / "tune").is_dir() else contextlib.nullcontext():
+            yield inputs
