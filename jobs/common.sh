@@ -10,6 +10,9 @@ if [ ! -f "${tree}jobs/site.conf" ]; then
     exit 2
 fi
 unset CDPATH
+# The programs of a wheel work only with its own mpirun, which `orw` has put first on the PATH. A site's launcher or module is another MPI's.
+wheel_mpirun=''
+[ ! -f "${tree}BUNDLED.md" ] || wheel_mpirun=$(command -v mpirun) || true
 . "${tree}jobs/site.sh"
 bin=${ORW_BIN:-${BUILD:-build}/bin}
 BUILD=${BUILD:-build}
@@ -18,6 +21,7 @@ if [ -n "$ORW_MODULES" ]; then
     # shellcheck disable=SC2086
     module load $ORW_MODULES
 fi
+[ -z "$wheel_mpirun" ] || PATH=${wheel_mpirun%/*}:$PATH ORW_LAUNCH='mpirun --bind-to none --oversubscribe'
 
 # The number of an array's last task is the array's own: SLURM knows the task alone by both.
 job=$SLURM_JOB_ID

@@ -93,10 +93,12 @@ cost_of_experiment() {
     job_ranks[$experiment]=$ranks
     [[ ${plan[state]} != complete || ${#pending[@]} -gt 0 ]] || return 0
     check_time_limit
+    check_one_node
     check_cpus
     sums=$(sum_of_jobs <<< "$table")
     if [ -n "$sums" ]; then
         read -r jobs seconds wall step memory scores node <<< "$sums"
+        check_one_node_memory "$memory" "$node"
         choose_memory "$memory" "$node" "$scores"
         memory=$((memory + node))
         check_steps "$wall" "$step"

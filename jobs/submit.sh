@@ -10,6 +10,7 @@ root=$(dirname "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")")
 . "$root/scripts/stage-times.sh"
 . "$root/jobs/cost.sh"
 . "$root/jobs/memory.sh"
+. "$root/jobs/wheel.sh"
 
 # sbatch hands the whole environment on, and srun would take what describes the submitter's own job for options.
 outer_job=''
@@ -162,6 +163,7 @@ check() {
             '' | *[!0-9]* | 0*) die "ORW_$key: found '${!value}', expected a whole number from 1 up ($site_file)" ;;
         esac
     done
+    ! is_wheel || : "${ORW_RANKS_PER_NODE:=$ORW_RANKS}"
     case ${ORW_RANKS_PER_NODE:-1} in
         *[!0-9]* | 0*) die "ORW_RANKS_PER_NODE: found '$ORW_RANKS_PER_NODE', expected a whole number from 1 up ($site_file)" ;;
     esac
@@ -251,6 +253,7 @@ submit() {
     [ -z "$after" ] || words+=("--dependency=$after" --kill-on-invalid-dep=yes)
     [ -z "$ORW_PARTITION" ] || words+=("--partition=$ORW_PARTITION")
     [ -z "$ORW_ACCOUNT" ] || words+=("--account=$ORW_ACCOUNT")
+    ! is_wheel || words+=(--nodes=1)
     [ -z "$ORW_RANKS_PER_NODE" ] || words+=("--ntasks-per-node=$((ORW_RANKS_PER_NODE < ranks ? ORW_RANKS_PER_NODE : ranks))")
     # shellcheck disable=SC2206
     words+=($memory $ORW_SBATCH)

@@ -27,7 +27,7 @@ def environment() -> dict[str, str]:
     if sys.prefix != sys.base_prefix:
         first.append(os.path.dirname(sys.executable))
     path = os.pathsep.join([*dict.fromkeys(first), os.environ.get("PATH", os.defpath)])
-    return {**ONE_NODE, **os.environ, "PATH": path, "ORW_WHEEL_MPIRUN": f"{first[0]}/mpirun"} if IS_BUNDLED else {**os.environ, "PATH": path}
+    return {**(ONE_NODE if IS_BUNDLED else {}), **os.environ, "PATH": path}
 
 
 def main() -> int:

@@ -5,14 +5,17 @@ import contextlib
 import fcntl
 import functools
 import hashlib
+import importlib
 import inspect
+import io
 import keyword
+import pickle
 import sys
 import sysconfig
 import time
 from collections.abc import Callable, Iterator
 from pathlib import Path
-from typing import Any
+from types import ModuleType
 
 from .adapter import image_type
 from .frames import Schema
@@ -57,26 +60,33 @@ def digest_of_own_modules() -> str:
     return total.hexdigest()
 
 
-@contextlib.contextmanager
-def pickling() -> Iterator[Any]:
+def pickle_of(function: object) -> bytes:
     import cloudpickle  # reading results does not need it
 
+    class Pickler(cloudpickle.CloudPickler):  # type: ignore[misc]
+        def reducer_override(self, value: object) -> object:
+            """cloudpickle fails on modules of a class of their own, such as torch.classes, which any variable of that name pulls in."""
+            if isinstance(value, ModuleType) and type(value) is not ModuleType and sys.modules.get(value.__name__) is value:
+                return importlib.import_module, (value.__name__,)
+            return super().reducer_override(value)
+
+    stream = io.BytesIO()
     try:
-        yield cloudpickle
-    except OSError:
-        raise
+        Pickler(stream, protocol=pickle.HIGHEST_PROTOCOL).dump(function)
     except Exception as error:
         raise TuneError(f"the function cannot be sent to another process ({error}); open files and connections inside it") from error
+    return stream.getvalue()
 
 
-def preamble(function: object, further: dict[str, str]) -> str:
+def preamble(function: object, pickled: bytes, further: dict[str, str]) -> str:
     """The beginning of a reward's file, which lists the function's parts and the `further` ones."""
-    with pickling() as cloudpickle:
-        try:
-            parts = Parts(function, cloudpickle.CloudPickler.dispatch_table)
-            digests, modules = parts.digests, parts.modules
-        except Exception:  # such as objects that are nested too deeply; a change is then at worst reported in vain
-            digests, modules = {"the function's pickle": digest(cloudpickle.dumps(function))}, set(sys.modules)
+    import cloudpickle
+
+    try:
+        parts = Parts(function, cloudpickle.CloudPickler.dispatch_table)
+        digests, modules = parts.digests, parts.modules
+    except Exception:  # such as objects that are nested too deeply; a change is then at worst reported in vain
+        digests, modules = {"the function's pickle": hashlib.sha256(pickled).hexdigest()}, set(sys.modules)
     names = {name for name in modules if all(word.isidentifier() and not keyword.iskeyword(word) for word in name.split("."))}
     return PREAMBLE.format(parts="".join(f"# part {value} {name}\n" for name, value in {**digests, **further}.items()),
                            modules=", ".join(sorted(names | {"pickle"})))
@@ -84,9 +94,8 @@ def preamble(function: object, further: dict[str, str]) -> str:
 
 def table_reward(function: Callable[..., object], schema: Schema) -> str:
     """The source of a reward's file."""
-    with pickling() as cloudpickle:
-        pickled = cloudpickle.dumps(function)
-    return preamble(function, {}) + TABLE_REWARD.format(pickled=pickled, restore=schema.pickled_restore())
+    pickled = pickle_of(function)
+    return preamble(function, pickled, {}) + TABLE_REWARD.format(pickled=pickled, restore=schema.pickled_restore())
 
 
 def with_annotation(function: Callable[..., object], annotation: str) -> Callable[..., object]:
@@ -102,9 +111,8 @@ def with_annotation(function: Callable[..., object], annotation: str) -> Callabl
 def image_reward(function: Callable[..., object]) -> tuple[str, bytes]:
     """The source of a reward's file, and the pickle that it expects beside it."""
     annotation = image_type(function)
-    with pickling() as cloudpickle:
-        pickled = cloudpickle.dumps(with_annotation(function, annotation))
-    return preamble(function, {"the function's annotation": digest(annotation)}) + IMAGE_REWARD, pickled
+    pickled = pickle_of(with_annotation(function, annotation))
+    return preamble(function, pickled, {"the function's annotation": digest(annotation)}) + IMAGE_REWARD, pickled
 
 
 def is_stored_without_parts(path: Path, module: str) -> bool:

@@ -82,6 +82,20 @@ like "$err" "captions \['[a-z ][a-z ]*'\]" "captions come where they are asked f
 is "$(head -n 1 tap.out | cut -f 3-) $(column 3) $(column 4)" "part_words	part_kinds 2 2 2 2 2 1 nan nan 4 1" "generators, columns, None, masks, scalars and truth"
 run score "$f:details"
 is "$status $(column 2)" "0 1 2 3 4 5" "details beside the scores are passed over"
+cat > pictures.py << 'END'
+from __future__ import annotations
+import numpy, PIL.Image
+def reward(images: list[PIL.Image.Image]): return [numpy.mean(image.convert("RGB")) / 127.5 - 1 for image in images]
+def plain(images): return [image.convert("RGB") for image in images]
+END
+if has_python PIL; then
+    run score "python:pictures.py + -1*brightness" --set reward.piece=3
+    is "$(column 2 | awk '{ for (i = 1; i <= NF; i++) near += $i * $i < 1e-5; print near }')" 5 "an annotation asks for Pillow images"
+    run score python:pictures.py:plain
+    like "$status $(tail -n 1 tap.err)" "^2 .*annotate.*PIL" "a function that lacks it is told"
+else
+    skip "Pillow is not installed"
+fi
 run score "$f:picky" --set data.size=1
 is "$status $(grep -c Error tap.err)" "0 0" "a trial on zeros, in place of rows, may be rejected"
 
