@@ -195,6 +195,9 @@ SHARED  ?= yes
 # The number rises when a public structure or function changes, or goes: programs linked against the old one would compute nonsense.
 SONAME  := liborw.so.0
 VERSION   = $(shell sed -n 's/^version: *//p' CITATION.cff)
+ifneq ($(and $(filter install install-built,$(MAKECMDGOALS)),$(shell [ '$(DESTDIR)$(PREFIX)' -ef . ] && echo same)),)
+$(error PREFIX: found the source tree, expected another folder, such as $$HOME/.local)
+endif
 install: build $(if $(filter yes,$(SHARED)),shared)
 	@$(MAKE) --no-print-directory install-built
 install-built:

@@ -120,7 +120,7 @@ static bool canonical_item(const orw_option *option, const char *item, char *can
     switch (option->type) {
     case ORW_BOOL:
         if (!orw_text_to_bool(item, &truth)) return false;
-        snprintf(canonical, capacity, "%s", item);
+        snprintf(canonical, capacity, "%s", truth ? "true" : "false");
         return true;
     case ORW_INT:
     case ORW_INTS:

@@ -39,8 +39,8 @@ bool orw_text_to_real(const char *text, double *value) {
 }
 
 bool orw_text_to_bool(const char *text, bool *value) {
-    *value = strcmp(text, "true") == 0;
-    return *value || strcmp(text, "false") == 0;
+    *value = strcasecmp(text, "true") == 0;
+    return *value || strcasecmp(text, "false") == 0;
 }
 
 #define PLAIN 1e6 /* what is smaller has no positive exponent: 10 and 1200, not 1e+01 and 1.2e+03 */

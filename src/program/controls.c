@@ -5,11 +5,7 @@
 #include "frame.h"
 
 static orw_status are_wanted(const orw_config *config, bool *wanted) {
-    const orw_config_line *line = orw_config_line_find(config, "run", "controls");
-    *wanted = line && strcmp(line->value, "true") == 0;
-    if (!line || orw_is_choice("true|false", line->value)) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: run.controls: found '%.60s', expected true or false", line->origin,
-                     line->value);
+    return orw_line_to_bool(orw_config_line_find(config, "run", "controls"), "run.controls", wanted);
 }
 
 /* These methods weigh all samples alike at tau = 0. The others are held against the paper's loss. */

@@ -33,6 +33,8 @@ typedef struct orw_member {
     orw_variant variant;
 } orw_member;
 typedef orw_status (*orw_member_body)(void *context, const orw_member *run);
+/* true or false, in any case; no line is false. `key` is for the message. */
+orw_status orw_line_to_bool(const orw_config_line *line, const char *key, bool *value);
 /* What --run asks for; "": all. And its next word; false: there is none. */
 const char *orw_groups_wanted(const orw_config *config);
 enum { ORW_WANTED = 320 };

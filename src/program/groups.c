@@ -1,4 +1,5 @@
 /* groups.c - which runs exist. A section [run.NAME] is a group: its runs are the product of its lists. */
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "frame.h"
@@ -191,11 +192,14 @@ static orw_status add_list(orw_config *scratch, const orw_config_line *line, gro
     return ORW_OK;
 }
 
+orw_status orw_line_to_bool(const orw_config_line *line, const char *key, bool *value) {
+    *value = line && strcasecmp(line->value, "true") == 0;
+    if (!line || *value || strcasecmp(line->value, "false") == 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: %s: found '%.60s', expected true or false", line->origin, key, line->value);
+}
+
 static orw_status read_by_request(const orw_config *groups, const char *section, bool *by_request) {
-    const orw_config_line *line = orw_config_line_find(groups, section, "by_request");
-    *by_request = line && strcmp(line->value, "true") == 0;
-    if (!line || orw_is_choice("true|false", line->value)) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: by_request: found '%.60s', expected true or false", line->origin, line->value);
+    return orw_line_to_bool(orw_config_line_find(groups, section, "by_request"), "by_request", by_request);
 }
 
 static bool names_seed(const orw_config *config, long seed) {
@@ -322,6 +326,8 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     if (of->lists[0].count > 1) orw_append(run->name, sizeof run->name, "%s-", method);
     orw_append(run->keys, sizeof run->keys, "%s", method);
     for (int i = 1; i < of->count - 2; i++) {
+        const orw_option *option = orw_config_option(config, of->lists[i].key);
+        for (char *c = of->lists[i].value; option && option->type == ORW_BOOL && *c; c++) *c = (char)tolower(*c);
         ORW_CALL(name_value(config, &of->lists[i], method, label, run));
         orw_append(texts[i], sizeof *texts, "%s=%s", of->lists[i].key, of->lists[i].value);
         overrides[i] = texts[i];

@@ -12,6 +12,9 @@ END
 chmod +x pkg-config
 dry_make() { make -n --no-print-directory -C "$ORW_ROOT" BUILD="$PWD/build" PKG="$PWD/pkg-config" SENTENCEPIECE=no "$@"; }
 
+ln -s "$ORW_ROOT" clone
+run dry_make install PREFIX="$PWD/clone/"
+like "$status $out$err" '^2 .*PREFIX: found the source tree' "the source tree is refused as PREFIX, before the build"
 PREFIX=$PWD/prefix run dry_make install-built
 like "$out" "-ljansson.*hdf5" "PREFIX does not hide the libraries"
 export ABSENT=libzip

@@ -48,6 +48,10 @@ done
 is "$(requested --set sweep.orw=3 --run orw/alpha3-seed1)" orw/alpha3-seed1 "an ordinary group may have the same run"
 is "$("$BUILD/bin/target_image" "$ORW_ROOT/experiments/target_image/quick.conf" --runs --run awm --set run.awm.method=awm --set run.seeds=1 | sed 's/.*=//')" \
     awm/alpha0-seed1 "a group that --set defines takes no alpha from one by request"
+is "$(requested --set run.raft.by_request=False --set run.more.by_request=TRUE --set run.controls=True --set run.orw.finetune.clamp=True,FALSE)" \
+    "$(requested --set run.raft.by_request=false --set run.more.by_request=true --set run.controls=true --set run.orw.finetune.clamp=true,false | grep clamptrue || echo none)" \
+    "True and FALSE, as Python and spreadsheets write them, name the same runs"
+like "$("$program" request.conf --print-config --set checkpoint.keep=TRUE)" '^keep = true' "and are printed in lower case"
 fails "by_request.*--run" "nothing but groups by request" "$program" request.conf --runs --set run.orw.by_request=true
 fails "by_request: found 'maybe'" "neither true nor false" "$program" request.conf --runs --set run.orw.by_request=maybe
 is "$(requested --set run.seeds_by_request=1,7,8)" orw/alpha0-seed1 "seeds by request are left out"
