@@ -1,15 +1,19 @@
 #!/usr/bin/env perl
 # published.pl DIR - the README.md of the published results in DIR, from their verdicts.tsv.
-# published.pl --table DIR - the short table of the profile `evidence`, for the project's README.
+# published.pl --table DIR - the findings of the profile `evidence`, for docs/findings.md.
+# published.pl --summary DIR - a short row for each claim, for the project's README.
 use strict;
 use warnings;
 use FindBin;
 use lib "$FindBin::RealBin/lib";
-use List::Util qw(uniq);
-use Repro::Table qw(names_in read_table);
-use Repro::Words qw(hacking_words verdict_words);
+use List::Util qw(any first uniq);
+use Repro::Findings qw(answers_of read_findings statements_of summary_of);
+use Repro::Table qw(names_in number read_table refuse);
+use Repro::Words qw(hacking_words percent verdict_words with_interval);
 
-my $short = @ARGV && $ARGV[0] eq '--table' && shift;
+my %TABLES = ('--table' => \&full_table, '--summary' => \&summary_table);
+my @SETTINGS = ("at the paper's settings", 'at changed settings');
+my $write = @ARGV && $TABLES{ $ARGV[0] } ? $TABLES{ +shift } : \&page;
 my ($folder) = @ARGV;
 
 sub cell { return $_[0] =~ s/([\\`*_\[\]<>|])/\\$1/gr =~ s/\A-\z/–/r }
@@ -23,26 +27,79 @@ sub not_run {
     return grep { !$judged{ $_->{id} } } read_table("$FindBin::RealBin/paper/claims.tsv", qw(id title paper));
 }
 
-# The experiment's page names the changed settings. The numbers in the row do not show the judge's checks.
-sub short_verdict {
-    my ($row) = @_;
-    my %judge = (possible => '; the judge rejects the samples', undecided => '; the judge is undecided');
-    return '**' . verdict_words($row) . '**' . ($row->{changes} ne '-' && $row->{verdict} !~ /changes/ ? ' at changed settings' : '') . ($judge{ $row->{hacking} } // '');
+sub claims_by_number {
+    my @claims = sort { substr($a->{id}, 1) <=> substr($b->{id}, 1) } read_table("$FindBin::RealBin/paper/claims.tsv", qw(id title paper));
+    return @claims;
 }
 
-# A row per claim and model, by the claims' numbers. Further rows of a claim repeat only its number, and the paper's value if that is another.
-sub short_table {
-    my @rows = verdicts_of('evidence');
-    my %model = map { $_->{name} => "[$_->{model}]($_->{page})" } read_table("$FindBin::RealBin/experiments.tsv", qw(name model page));
-    my @claims = sort { substr($a->{id}, 1) <=> substr($b->{id}, 1) } read_table("$FindBin::RealBin/paper/claims.tsv", qw(id title paper));
-    head('claim', 'the paper', 'model', 'here', 'verdict');
-    for my $claim (@claims) {
+# Measurements can agree with a theorem, but do not reproduce its proof.
+sub answer {
+    my ($answer, $experiment) = @_;
+    return $answer eq 'not run' ? $answer : $answer eq 'yes' && $experiment eq 'theory' ? '**consistent with closed forms**' : "**$answer**";
+}
+
+sub full_cell {
+    my ($whole, @findings) = @_;
+    my %judge = (possible => '; the judge rejects the samples', undecided => '; the judge is undecided');
+    my $first = answer(@$whole{qw(answer experiment)}) . cell(($whole->{changes} && " with $whole->{changes}") . ($whole->{here} && ": $whole->{here}") . ($judge{ $whole->{hacking} } // ''));
+    return join '<br>', $first, map { '• ' . cell($_->{statement}) . ": **$_->{answer}**" . ($_->{open} && cell(" ($_->{open})")) } statements_of($whole, @findings);
+}
+
+# A row per claim and model. Further rows of a claim repeat only its number, and the paper's value if that is another.
+sub full_table {
+    my @findings = read_findings("$folder/evidence/findings.tsv");
+    my %paper = map { ("$_->{claim} $_->{experiment}" => $_->{paper}) } verdicts_of('evidence');
+    my %model = map { $_->{name} => "[$_->{model}](../$_->{page})" } read_table("$FindBin::RealBin/experiments.tsv", qw(name model page));
+    head('claim', 'the paper', 'model', @SETTINGS);
+    for my $claim (claims_by_number()) {
         my ($name, $above) = (cell("$claim->{id} $claim->{title}"), '');
-        my @results = grep { $_->{claim} eq $claim->{id} } @rows or line($name, cell($claim->{paper}), '', '', 'not run');
-        for my $row (@results) {
-            line($name, $row->{paper} eq $above ? '' : cell($row->{paper}), $model{ $row->{experiment} } // cell($row->{experiment}), cell($row->{here}), short_verdict($row));
-            ($name, $above) = ($claim->{id}, $row->{paper});
+        my @changed = answers_of($claim->{id}, 'changed', @findings) or line($name, cell($claim->{paper}), '', ('not run') x 2);
+        for my $stated (answers_of($claim->{id}, 'stated', @findings)) {
+            my $paper = $paper{"$claim->{id} $stated->{experiment}"};
+            line($name, $paper eq $above ? '' : cell($paper), $model{ $stated->{experiment} } // cell($stated->{experiment}), map { full_cell($_, @findings) } $stated, shift @changed);
+            ($name, $above) = ($claim->{id}, $paper);
         }
+    }
+    return;
+}
+
+# The text of a row of summary.tsv with its numbers, and the line of claims.tsv that gave the last of them.
+sub with_numbers {
+    my ($row, @checks) = @_;
+    my $check;
+    my $number = sub {
+        my ($quantity, $value, $runs, $format) = @_;
+        $check = first { "@$_{qw(claim experiment quantity value setting)}" eq "@$row{qw(claim experiment)} $quantity $value $runs" } @checks;
+        refuse($row, "found no $value of $quantity for $runs, expected it in $folder/evidence/claims.tsv") unless $check && defined number($check->{ours});
+        my $half = $format =~ /±/ && defined number($check->{low}) ? ($check->{high} - $check->{low}) / 2 : 0;
+        return $format =~ /%/ ? percent($check->{ours}, $half) : $half ? with_interval({ mean => $check->{ours}, half => $half }) : sprintf '%.*f', $format, $check->{ours};
+    };
+    my $text = $row->{here} =~ s/\{(\S+) (\S+) ([^{}]+) ([^\s{}]+)\}/$number->($1, $2, $3, $4)/ger;
+    return ($text, $check);
+}
+
+sub short_answer {
+    my ($group, $caveat) = @_;
+    my $on = @{ $group->{models} } ? 'on ' . cell(join ' and ', @{ $group->{models} }) : '';
+    my $parts = join '; ', map { cell($_->[0]) . ": **$_->[1]**" } @{ $group->{parts} };
+    return join ', ', $parts ? ($on || (), $parts) : join(' ', answer($group->{answer}, $group->{experiments}[0]), $on || ()), $caveat || ();
+}
+
+sub summary_table {
+    my @findings = read_findings("$folder/evidence/findings.tsv");
+    my @checks = read_table("$folder/evidence/claims.tsv", qw(claim experiment quantity value setting paper ours low high case));
+    my %row = map { $_->{claim} => $_ } read_table("$FindBin::RealBin/summary.tsv", qw(claim experiment paper here caveat));
+    head('claim', 'the paper', 'here', @SETTINGS);
+    for my $claim (claims_by_number()) {
+        my $row = $row{ $claim->{id} };
+        my ($here, $last) = (any { $_->{claim} eq $claim->{id} && $_->{experiment} eq $row->{experiment} } @findings) ? with_numbers($row, @checks) : '-';
+        my $falls_short = $row->{caveat} && $last && (number($last->{high}) // 9**9**9) < $last->{paper};
+        my $cell = sub {
+            my ($settings) = @_;
+            my $applies = $falls_short && any { $_->{experiment} eq $row->{experiment} && $_->{case} eq $last->{case} } answers_of($claim->{id}, $settings, @findings);
+            return join '; ', map { short_answer($_, $applies && (any { $_ eq $row->{experiment} } @{ $_->{experiments} }) && cell($row->{caveat})) } summary_of($claim->{id}, $settings, @findings);
+        };
+        line(cell("$claim->{id} $claim->{title}"), cell($row->{paper}), cell($here), map { $cell->($_) } qw(stated changed));
     }
     return;
 }
@@ -65,6 +122,7 @@ sub page {
     print "# Published results\n\n<!-- written by scripts/dev/publish-results.sh: do not edit -->\n\n",
         "`./reproduce.sh verify` recomputes these verdicts by [the rules](../../docs/results.md#verdicts); ",
         "`./reproduce.sh figures --published --profile NAME` draws a profile's figures and report.\n";
+    print "Each verdict here is that of a claim's best case. [The findings](../../docs/findings.md) answer at the paper's settings and at changed ones.\n" if -f "$folder/evidence/findings.tsv";
     profile($_) for grep { -f "$folder/$_/verdicts.tsv" } uniq 'evidence', names_in($folder);
     print "\n## Older profiles\n\nShort runs, the control variate and other methods are on [a page of their own](older.md), judged by older rules.\n" if -f "$folder/older.md";
     return;
@@ -72,7 +130,7 @@ sub page {
 
 eval {
     die "found '@ARGV', expected the folder of published results\n" unless @ARGV == 1 && -d $folder;
-    $short ? short_table() : page();
+    $write->();
     1;
 } or do {
     print STDERR "published.pl: $@";

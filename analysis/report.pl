@@ -29,5 +29,5 @@ if ($well_formed && ($rules eq '' ? (call("$here/steps.pl", 'current', @folder))
 if ($well_formed && grep { names_current("$out/figures/data/$_") } experiments_in($out)) {
     system({ "$here/legacy/figures.sh" } 'figures.sh', $out, $profile) == 0 or exit 2;
 }
-unlink "$out/verdicts.tsv" if $well_formed;
+unlink "$out/verdicts.tsv", "$out/figures/findings.tsv" if $well_formed;
 exec { "$here/legacy/report.pl" } "$here/legacy/report.pl", @ARGV;

@@ -2,7 +2,7 @@
 # steps.pl STEP... --out OUT [--profile NAME] [--only EXPERIMENT[/FIGURE]] [--checks EXPERIMENT=FILE]... - the analysis of a folder of results, by
 # the current rules. Steps, in the order given:
 #   export   run files to tables, in OUT/figures/data
-#   judge    tables to OUT/claims.tsv and OUT/verdicts.tsv; needs no gnuplot
+#   judge    tables to OUT/claims.tsv, OUT/verdicts.tsv and OUT/figures/findings.tsv; needs no gnuplot
 #   draw     tables to figures, in OUT/figures
 #   report   judge, and OUT/report.html with the figures that are there
 #   summary  prints the verdicts with their numbers and controls
@@ -16,6 +16,7 @@ use lib "$FindBin::RealBin/lib";
 use Getopt::Long qw(GetOptions);
 use Repro::Export qw(experiments_in export_experiment);
 use Repro::Figures qw(draw_experiment);
+use Repro::Findings qw(write_findings);
 use Repro::Judge qw(judge read_results write_verdicts);
 use Repro::Report qw(write_report);
 use Repro::Summary qw(summary_lines);
@@ -52,6 +53,7 @@ sub judged {
     my $results = read_results($home, $out, $profile);
     judge($results, %checks);
     write_verdicts($results);
+    write_findings($results);
     for my $experiment (@{ $results->{experiments} }) {
         print STDERR "warning: $experiment->{name}: " . tr/\x00-\x1f\x7f/?/r . "\n" for @{ $experiment->{warnings} };
     }

@@ -2,7 +2,7 @@
 # publish-results.sh RESULTS_DIR [--profile NAME] [--tables] [--thin N] [--samples N] [--figure EXPERIMENT/NAME]... [--to DIR] - puts the evidence of
 # a folder of results (as ./reproduce.sh fills it) into results/published/PROFILE: the table of claims, times, and per experiment an archive with the
 # tables, rewards and provenance of every run, its table of methods, the final samples of one seed per setting, and the figures that a page links to.
-# results/published stays within 300 files and 12 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
+# results/published stays within 300 files and 16 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
 # published before and is not among these results stays as it is; to withdraw it, remove its files first. One that is among them is replaced;
 # to add runs to the published ones, put those into RESULTS_DIR with scripts/beside-published.sh and draw the figures.
 #
@@ -185,7 +185,7 @@ done
 
 analysis/report.pl --out "$work" --profile "$profile" --published none
 cp "$work/claims.tsv" "$stage"
-[ ! -f "$work/verdicts.tsv" ] || cp "$work/verdicts.tsv" "$stage"
+[ ! -f "$work/verdicts.tsv" ] || cp "$work/verdicts.tsv" "$work/figures/findings.tsv" "$stage"
 [ "$(cut -f 1-11 "$results/claims.tsv")" = "$(cut -f 1-11 "$stage/claims.tsv")" ] \
     || say "verdicts differ from $results/claims.tsv: the published ones are those of all tables that are published"
 find "$stage" -type d -empty -delete
@@ -199,7 +199,7 @@ at_most() { # at_most FOUND LIMIT WHAT
         awk 'NR <= 3 { printf "%s%s %.1f MB", (NR > 1 ? ", " : ""), $2, $1 / 1e6 }') (--thin, --samples)"
 }
 if [[ ${to%/} = */results/published ]]; then # every clone carries it, and its history
-    at_most "$size" 12000000 bytes
+    at_most "$size" 16000000 bytes
     at_most "$files" 300 files
     at_most "$changed" 3000000 "bytes would change"
 fi

@@ -117,4 +117,7 @@ expected_times > "$scratch/times"
 renew scripts/expected-times.tsv < "$scratch/times"
 fill docs/running.md profiles profiles
 for file in experiments/*/README.md; do fill "$file" cost cost "$(basename "${file%/*}")"; done
-[ ! -d results/published/evidence ] || fill README.md verdicts analysis/published.pl --table results/published
+if [ -d results/published/evidence ]; then
+    fill README.md findings analysis/published.pl --summary results/published
+    fill docs/findings.md verdicts analysis/published.pl --table results/published
+fi

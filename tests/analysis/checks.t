@@ -11,6 +11,8 @@ of() {
     awk -F '\t' -v claim="$claim" -v names="$*" 'NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i }
         $1 == claim { for (i = 1; i <= split(names, name, " "); i++) printf "%s%s", (i > 1 ? "|" : ""), $at[name[i]] }' "$file"
 }
+# answers OUT CLAIM SETTINGS: to the whole claim, then to each statement.
+answers() { awk -F '\t' -v claim="$2" -v settings="$3" '$1 == claim && $5 == settings { print $6 }' "$1/figures/findings.tsv" | paste -sd '|'; }
 # digits OUT WORDS [SEEDS [GROUP OF THE LOGIT AT ALPHA 0]]: the paper's settings and good results, but for WORDS.
 digits() {
     world "$1" target_image "${3:-3}" <<END
@@ -35,6 +37,9 @@ like "$(of good C1 here verdict hacking drift budget)" " 0.50 .* 0.995 ± 0.002|
 is "$(awk -F '\t' '$1 == "C1" && $3 == "orw:0.3" { print $5, $6, $7, $8, $9 }' good/claims.tsv)" "0.995 0.9925 0.9975 3 holds" "Student's interval"
 like "$(of good C2 verdict changes beside)" \
     "^reproduced with changes|logit reward, τ = 0.05|.*stated.* not reproduced: 3 " "changes are named, beside the stated result"
+is "$(answers good C2 stated) $(answers good C2 changed)" "no|no|no yes|yes|yes" "a claim is answered at the paper's settings and at changed ones"
+is "$(answers good C1 stated) $(answers good C1 changed)" "yes not run" "where each was run"
+like "$("$steps" summary --out good)" "paper's settings.* not reproduced" "the terminal does not hide the failure"
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
 digits open watched_p_even:0.5:0.98
@@ -85,9 +90,9 @@ pixels legible precision:0.86:0.85
 pixels ragged precision:0.86:0.7
 is "$(of legible C7 verdict hacking) $(of ragged C7 verdict hacking)" "reproduced|no not reproduced|possible" "scribbles that the judge is sure of"
 mkdir -p public/evidence
-{ cat good/verdicts.tsv; tail -n +2 ragged/verdicts.tsv; } > public/evidence/verdicts.tsv
-like "$("$ORW_ROOT/analysis/published.pl" --table public | grep '^| C[37] ' | paste -s)" 'C3 .*not run.*C7 .*latent.*[*]reproduced.*C7 .*pixel.*not reproduced.*judge' \
-    "README's table has a row for each model"
+for table in verdicts.tsv figures/findings.tsv; do { cat good/$table; tail -n +2 ragged/$table; } > "public/evidence/${table#*/}"; done
+like "$("$ORW_ROOT/analysis/published.pl" --table public | grep '^| C[37] ' | paste -s)" 'C3 .*not run.*C7 .*latent.*[*]yes.*C7 .*pixel.*[*]no.*judge' \
+    "the table of findings has a row for each model"
 for file in legible/figures/data/*/runs/*/provenance.tsv; do printf 'data.train\tcifar10-drawn-train\n' >> "$file"; done
 "$steps" report --out legible
 is "$(of legible C1 drift | grep -c ddpm-cifar10) $(grep -c 'real images' legible/report.html)" "1 0" "drawn images are not called real"
@@ -125,10 +130,12 @@ steered weaker 0.4 0.5 0.4
 is "$(of weaker C6 verdict changes)" "reproduced with changes|α = 0.4" "another α is named as a change"
 steered costly 0.4 0.5 0.4 0.3
 is "$(of costly C6 verdict)" "not reproduced" "where it keeps a third of the gain"
+is "$(answers costly C6 changed)" "no|yes|yes|no" "each statement has its own answer"
 steered alike 0.5 0.4 0.4
 is "$(of alike C6 verdict)" "not reproduced" "or less variety among the trucks"
 steered borderline 0.4 0.5 0.4 0.45:0.1
 like "$("$steps" summary --out borderline)" "One interval contains its threshold: share of the gain" "the terminal names the check that is open"
+like "$(grep 'most of the gain' borderline/figures/findings.tsv)" "inconclusive.* 50 ± 27% .*bound of 50%.*paper's 86%" "an open statement gives its number, and what that excludes"
 steered borderline 0.4 0.4:0.01 0.4 0.45:0.1
 like "$("$steps" summary --out borderline)" "2 intervals contain their thresholds. One of them: share of the gain" "and counts several"
 

@@ -10,6 +10,13 @@ is "$(for module in "$ORW_ROOT"/src/*/; do [ -s "$module/README.md" ] || echo "$
 
 found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --check 2>&1)
 is "$? $found" "0 " "the page of keys is up to date (else: scripts/dev/update-readme.sh)"
+mkdir -p public/evidence
+cp "$ORW_ROOT"/results/published/evidence/*.tsv public/evidence
+summary() { "$ORW_ROOT/analysis/published.pl" --summary public; }
+is "$(summary | grep -c '^| C')" "$(grep -c '^C' "$ORW_ROOT/analysis/paper/claims.tsv")" "README has one row for each claim"
+like "$(summary | grep '^| C2 ')" '0\.87 | ..no.*| ..yes.*at a cost' "it shows both answers, and a caveat"
+sed -i '/^C2\tp_even\tlogit:0.8\t/s/\t0\.87[0-9]*\t0\.86[0-9]*\t0\.87[0-9]*\t/\t0.99\t0.98\t1\t/' public/evidence/claims.tsv
+like "$(summary | grep '^| C2 ' | grep -v 'at a cost')" 'p(even) 0\.99 ' "whose numbers and caveat follow the checks"
 found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --frob 2>&1)
 is $? 2 "an unknown argument is refused"
 mkdir -p tree/scripts/dev tree/docs

@@ -12,6 +12,7 @@ use Repro::Controls qw(control_of is_control);
 use Repro::Measure qw(values_of);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(read_table);
+use Repro::Verdicts qw(best_case);
 use Repro::Words qw(for_data labels_of percent short with_interval);
 our @EXPORT_OK = qw(has_enough_seeds control_sentence short_look summary_lines);
 
@@ -69,12 +70,20 @@ sub open_sentence {
         join(' against ', labels_of(@{ $check->{settings} })), with_interval($check), @$check{qw(test bound)};
 }
 
+# What the paper's own settings gave, where the verdict rests on others.
+sub stated_sentence {
+    my ($verdict) = @_;
+    my $stated = $verdict->{changes} && best_case(grep { $_->{changes} eq '' } @{ $verdict->{cases} }) or return;
+    return "At the paper's settings it is $stated->{verdict}" . ($stated->{here} ? ": $stated->{here}." : '.');
+}
+
 sub verdict_lines {
     my ($results, $verdict) = @_;
     my $remarks = join '; ', $verdict->{changes} || (), has_enough_seeds($verdict) ? () : 'too few seeds';
     my $name = $verdict->{claim} eq $verdict->{title} ? $verdict->{title} : sprintf '%-4s %s', @$verdict{qw(claim title)};
     return (sprintf('%s (%s): %s%s', $name, @$verdict{qw(experiment verdict)}, $remarks ? " ($remarks)" : ''),
-        map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'));
+        map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'),
+            stated_sentence($verdict));
 }
 
 sub summary_lines {

@@ -10,7 +10,7 @@ use Repro::Controls qw(is_control);
 use Repro::Measure qw(values_of);
 use Repro::Table qw(number);
 use Repro::Words qw(alpha_words for_drawn grouped labels_of model_of percent short with_interval);
-our @EXPORT_OK = qw(verdicts changes_of);
+our @EXPORT_OK = qw(verdicts best_case changes_of worst);
 
 # Is the value one of those listed? A list has words, numbers, and ranges as 0..1.
 sub is_allowed {
@@ -108,11 +108,16 @@ sub judge_case {
         n => min(map { $_->{n} } @{ $by{claim} }), first => $settings[0]{first} };
 }
 
-# Of one model's cases, in the table's order: the first that is reproduced, else the first that is inconclusive, else the first. What the
-# paper's own settings gave stands beside a verdict that rests on changes.
+# In the table's order: the first that is reproduced, else the first that is inconclusive, else the first.
+sub best_case {
+    my @cases = @_;
+    return (first { $_->{verdict} =~ /\Areproduced/ } @cases) // (first { $_->{verdict} eq 'inconclusive' } @cases) // $cases[0];
+}
+
+# Of one model's cases. What the paper's own settings gave stands beside a verdict that rests on changes.
 sub decide {
     my @cases = @_;
-    my $chosen = (first { $_->{verdict} =~ /\Areproduced/ } @cases) // (first { $_->{verdict} eq 'inconclusive' } @cases) // $cases[0];
+    my $chosen = best_case(@cases);
     my $stated = first { $_->{changes} eq '' } @cases;
     my $beside = $chosen->{changes} eq '' ? '' : $stated ? "at the stated settings $stated->{verdict}: $stated->{here}" : $chosen->{note} || 'the stated settings were not run';
     return { %$chosen, beside => $beside, cases => \@cases };
