@@ -1,5 +1,5 @@
 # columns.gp - the distribution of each column of a table: a small plot per column, in it a histogram per setting, the base model's on top.
-# Set besides common.gp's: files (one per column: the bins' middles, and each setting's shares), names (of the columns), labels and styles
+# Set besides common.gp's: files (one per column: the bins' middles, and each setting's shares), names (of the columns), labels and colours or styles
 # (one per setting, without the base model).
 ridges = words(labels) + 1
 across = words(files) < 4 ? words(files) : 4
@@ -45,7 +45,7 @@ do for [c = 1:words(files)] {
         set for [i = 0:ridges - 1] ytics add (label_of(i) ridges - i - 0.6)
     }
     plot for [i = 0:ridges - 1] word(files, c) using 1:(0):($1 - half):($1 + half):(ridges - 1 - i):(ridges - 1 - i + 0.9 * column(i + 2) / peak[i + 1]) \
-        with boxxyerror linecolor rgb (i == 0 ? base_colour : colour(style(i)))
+        with boxxyerror linecolor rgb (i == 0 ? "#444444" : exists("colours") ? word(colours, i) : colour(style(i)))
     unset label 1
     unset label 2
 }

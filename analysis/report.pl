@@ -6,12 +6,13 @@
 # --exported: figures.sh has just exported the tables of all runs, so that is not repeated.
 use strict;
 use warnings;
-use FindBin;
-use lib "$FindBin::RealBin/lib";
-use Repro::Export qw(call experiments_in);
+use Cwd qw(abs_path);
+my $home;
+BEGIN { $home = abs_path(__FILE__) =~ s{/[^/]*\z}{}r; unshift @INC, "$home/lib" }
+use Repro::Export qw(experiments_in);
+use Repro::Tool qw(call);
 use Repro::Version qw(names_current);
 
-my $here = $FindBin::RealBin;
 my $exported = ($ARGV[0] // '') eq '--exported' && shift;
 unshift @ARGV, '--rules', $ENV{ORW_RULES} if $ENV{ORW_RULES};
 my %asked = @ARGV % 2 ? () : @ARGV;
@@ -22,12 +23,12 @@ if ($rules ne '' && $rules !~ /\A[1-5]\z/) {
     print STDERR "report.pl: --rules: found version '" . ($rules =~ s/[^\x20-\x7e]/?/gr) . "' of the rules, expected 1 to 5\n";
     exit 2;
 }
-if ($well_formed && ($rules eq '' ? (call("$here/steps.pl", 'current', @folder))[1] eq "yes\n" : $rules == 5)) {
-    exec { "$here/steps.pl" } "$here/steps.pl", ($exported ? () : 'export'), 'report', @folder;
+if ($well_formed && ($rules eq '' ? (call("$home/steps.pl", 'current', @folder))[1] eq "yes\n" : $rules == 5)) {
+    exec { "$home/steps.pl" } "$home/steps.pl", ($exported ? () : 'export'), 'report', @folder;
 }
 # The older rules need tables of their own.
 if ($well_formed && grep { names_current("$out/figures/data/$_") } experiments_in($out)) {
-    system({ "$here/legacy/figures.sh" } 'figures.sh', $out, $profile) == 0 or exit 2;
+    system({ "$home/legacy/figures.sh" } 'figures.sh', $out, $profile) == 0 or exit 2;
 }
 unlink "$out/verdicts.tsv", "$out/figures/findings.tsv" if $well_formed;
-exec { "$here/legacy/report.pl" } "$here/legacy/report.pl", @ARGV;
+exec { "$home/legacy/report.pl" } "$home/legacy/report.pl", @ARGV;

@@ -11,69 +11,87 @@
 use strict;
 use warnings;
 use Cwd qw(abs_path);
-use FindBin;
-use lib "$FindBin::RealBin/lib";
-use Getopt::Long qw(GetOptions);
-use Repro::Export qw(experiments_in export_experiment);
-use Repro::Figures qw(draw_experiment);
-use Repro::Findings qw(write_findings);
-use Repro::Judge qw(judge read_results write_verdicts);
-use Repro::Report qw(write_report);
-use Repro::Summary qw(summary_lines);
+my $home;
+BEGIN { $home = abs_path(__FILE__) =~ s{/[^/]*\z}{}r; unshift @INC, "$home/lib" }
 use Repro::Table qw(names_in);
-use Repro::Version qw(is_current);
-use File::Path qw(remove_tree);
 
 binmode $_, ':raw' for \*STDOUT, \*STDERR;
-my $home = $FindBin::RealBin;
-my ($out, $profile, $only, %checks) = ('', 'own', '');
+my ($out, $profile, $only, $results, %checks) = ('', 'own', '');
 my ($orw) = grep { -x } map { m{\A/} ? $_ : "$home/../$_" } $ENV{ORW} || ('build/bin/orw', '../../bin/orw');
 
 sub is_wanted { return $only eq '' || $only =~ m{\A\Q$_[0]\E(?:/|\z)} }
 sub tool { return $orw // die(($ENV{ORW} || 'build/bin/orw') . ": missing, expected it built (make build)\n") }
 
+# A step loads only its own modules, since compiling them all takes longer than most steps.
 sub export {
-    my @experiments = experiments_in($out) or return;
+    require Repro::Export;
+    my @experiments = Repro::Export::experiments_in($out) or return;
     my %has = map { $_ => 1 } @experiments;
-    remove_tree("$out/figures/data/$_", "$out/figures/$_") for grep { is_wanted($_) && !$has{$_} && -f "$out/figures/data/$_/rules.txt" } names_in("$out/figures/data");
-    export_experiment(tool(), $out, $_) for grep { is_wanted($_) } @experiments;
+    Repro::Export::remove_folder("$out/figures/data/$_", "$out/figures/$_")
+        for grep { is_wanted($_) && !$has{$_} && -f "$out/figures/data/$_/rules.txt" } names_in("$out/figures/data");
+    Repro::Export::export_experiment(tool(), $out, $_) for grep { is_wanted($_) } @experiments;
+    undef $results;
     return;
 }
 
+sub results { require Repro::Judge; return $results //= Repro::Judge::read_results($home, $out, $profile) }
+
 sub draw {
-    my $results = read_results($home, $out, $profile);
-    for my $experiment (grep { is_wanted($_->{name}) } @{ $results->{experiments} }) {
+    require Repro::Figures;
+    for my $experiment (grep { is_wanted($_->{name}) } @{ results()->{experiments} }) {
         print "figures: $experiment->{name}: skipped $_\n" for @{ $experiment->{left_out} };
-        draw_experiment($results, $experiment, $orw, $only =~ s{\A[^/]*/?}{}r);
+        Repro::Figures::draw_experiment($results, $experiment, $orw, $only =~ s{\A[^/]*/?}{}r);
     }
     return;
 }
 
 sub judged {
-    my $results = read_results($home, $out, $profile);
-    judge($results, %checks);
-    write_verdicts($results);
-    write_findings($results);
+    Repro::Judge::judge($results, %checks) unless results()->{verdicts};
+    return $results;
+}
+
+sub judge {
+    require Repro::Findings;
+    judged();
+    Repro::Judge::write_verdicts($results);
+    Repro::Findings::write_findings($results);
     for my $experiment (@{ $results->{experiments} }) {
         print STDERR "warning: $experiment->{name}: " . tr/\x00-\x1f\x7f/?/r . "\n" for @{ $experiment->{warnings} };
     }
     return $results;
 }
 
+sub report { require Repro::Report; return Repro::Report::write_report(judge()) }
+
 sub summary {
-    my $results = read_results($home, $out, $profile);
-    judge($results, %checks);
-    print tr/\x00-\x1f\x7f/?/r, "\n" for summary_lines($results);
+    require Repro::Summary;
+    print tr/\x00-\x1f\x7f/?/r, "\n" for Repro::Summary::summary_lines(judged());
     return;
 }
 
-my %STEPS = (export => \&export, draw => \&draw, judge => \&judged, report => sub { write_report(judged()) }, summary => \&summary,
-    current => sub { print is_current($home, $orw // 'orw', $out, $profile) ? "yes\n" : "no\n" });
+sub current { require Repro::Version; return print Repro::Version::is_current($home, $orw // 'orw', $out, $profile) ? "yes\n" : "no\n" }
+
+my %STEPS = (export => \&export, draw => \&draw, judge => \&judge, report => \&report, summary => \&summary, current => \&current);
+
+# Takes the options out of @ARGV.
+sub read_options {
+    my %into = (out => \$out, profile => \$profile, only => \$only);
+    my @steps;
+    while (defined(my $word = shift @ARGV)) {
+        my ($name, $value) = $word =~ /\A--?([^=]*)(?:=(.*))?\z/s or push @steps, $word and next;
+        die "found $word, expected --out, --profile, --only or --checks\n" unless $into{$name} || $name eq 'checks';
+        $value //= shift @ARGV // die "--$name: found no value, expected one\n";
+        if ($into{$name}) { ${ $into{$name} } = $value }
+        elsif ($value =~ /\A([^=]+)=(.*)\z/s) { $checks{$1} = $2 }
+        else { die "--checks: found '$value', expected EXPERIMENT=FILE\n" }
+    }
+    return @ARGV = @steps;
+}
 
 eval {
     local $SIG{__WARN__} = sub { die @_ };
     for (@ARGV) { utf8::encode($_) if utf8::is_utf8($_) } # under PERL_UNICODE
-    GetOptions('out=s' => \$out, 'profile=s' => \$profile, 'only=s' => \$only, 'checks=s' => \%checks);
+    read_options();
     die "found '@ARGV', expected steps: export, judge, draw, report, summary or current\n" if !@ARGV || grep { !$STEPS{$_} } @ARGV;
     die "--out: found '$out', expected the folder of a run's results\n" unless -d $out;
     $out = abs_path($out);

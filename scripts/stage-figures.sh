@@ -6,18 +6,17 @@ figures_inputs() (
     cd "$root" || exit
     {
         find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \
-            -o -name 'experiment*.tsv' -o -name page.md \) -print
+            -o -name 'experiment*.tsv' -o -name page.md -o -name summary.txt \) -print
         find analysis -type f
         [ -z "$own" ] || find -L "${own%/*}/" -maxdepth 1 -type f \( -name figures.sh -o -name '*.gp' -o -name README.md \)
         find results/published -name claims.tsv 2> /dev/null || true
-    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$bin/orw"; printf '%s\n' "$profile ${ORW_RULES-}"; } | sha256sum | cut -d ' ' -f 1
+    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$bin/orw"; printf '%s\n' "$profile ${ORW_RULES-}"; has_gnuplot || echo 'no curves'; } | sha256sum | cut -d ' ' -f 1
 )
 
+has_gnuplot() { command -v gnuplot > /dev/null; }
+
 need_drawing_tools() {
-    local tool
-    for tool in gnuplot perl; do
-        command -v $tool > /dev/null || die "$tool: not found, expected it for the figures: install or load it ($again run works without)"
-    done
+    command -v perl > /dev/null || die "perl: not found, expected it for the report: install or load it ($again run works without)"
 }
 
 drawn=' ' # the experiments whose figures this process has drawn as they ended
@@ -62,6 +61,7 @@ stage_figures() {
     if [ $# -eq 0 ]; then
         say "$(awk 'NF && !seen[$0]++' <<< "$omissions")"
         say_verdicts
+        has_gnuplot || say "gnuplot was not found, so the report has no curves; where it is installed, \`orw report $out\` adds them"
         say "report: $out/report.html"
     elif [ "$drawn" = " $1 " ]; then
         say "first figures: $out/report.html"

@@ -76,7 +76,7 @@ draw() {
 gnuplot_to() {
     local name=$1 script=$2 format=$3 output=$figures/$1.$4 reason
     shift 4
-    [[ ${lacking-} != *"$format"* ]] || return 1
+    [[ ${lacking-} != *"$format"* ]] && command -v gnuplot > /dev/null || return 1
     mkdir -p "$figures"
     if ! reason=$(cd "$data" && TZ=UTC0 gnuplot -d -e "here='$(quoted "$root/analysis")'; format='$format'; output='$(quoted "$output")'" \
         "$script" 2>&1 > /dev/null && { [ "$format" != svg ] || [ ! -f "$output" ] || "$root/analysis/svg.pl" "$output" "$@" 2>&1; }); then

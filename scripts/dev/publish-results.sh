@@ -141,7 +141,16 @@ take_samples() { # take_samples EXPERIMENT
     done
 }
 
-# Those that pages link to, in 256 colours: samples/ has the exact ones.
+# Does a figure show samples in colour, which a palette would band? The 26th byte of a PNG file is 2 or 6 for RGB.
+has_colour_samples() { # has_colour_samples EXPERIMENT/NAME
+    local sheet
+    while read -r sheet; do
+        [[ $(od -A n -t u1 -j 25 -N 1 "$results/figures/${1%/*}/$(basename "$sheet" .png).png" 2> /dev/null) != *[26] ]] || return 0
+    done < <([[ $1 != */grid-* ]] || echo "$1"; awk -F '\t' '$1 == "sheet" { print $2 }' "$results/figures/$1.about" 2> /dev/null)
+    return 1
+}
+
+# Those that pages link to.
 take_figures() { # take_figures EXPERIMENT
     local figure
     rm -rf "${stage:?}/figures/$1"
@@ -149,7 +158,9 @@ take_figures() { # take_figures EXPERIMENT
         printf '%s\n' ${shown[@]+"${shown[@]}"}; } | grep "^$1/" | sort -u); do
         [ -f "$results/figures/$figure" ] || { say "$figure: a page shows it, but these results have no such figure"; continue; }
         mkdir -p "$stage/figures/$1"
-        pngquant --nofs --output "$stage/figures/$figure" 256 "$results/figures/$figure" 2> /dev/null || cp "$results/figures/$figure" "$stage/figures/$1"
+        if has_colour_samples "${figure%.png}" || ! pngquant --nofs --output "$stage/figures/$figure" 256 "$results/figures/$figure" 2> /dev/null; then
+            cp "$results/figures/$figure" "$stage/figures/$1"
+        fi
         squeeze "$stage/figures/$figure"
     done
 }

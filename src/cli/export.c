@@ -12,6 +12,7 @@
 
 static const char usage[] =
     "usage: orw export FILE TABLE | --list FILE | --provenance FILE | --band COLUMN FILE... | --last FILE...\n"
+    "       orw export --batch\n"
     "       orw export --images OUT FILE|NAME [--set KEY=VALUE]...\n"
     "       orw export --rows OUT FILE|table:FILE [--set KEY=VALUE]... [--decimal-comma]\n"
     "Tables of run files as text: columns separated by tabs, their names in a first line that starts with #.\n"
@@ -26,6 +27,8 @@ static const char usage[] =
     "    --smooth N        ... after a moving mean over the last N rows (default 1: none)\n"
     "  --last              the last row of each file, with run, method, alpha, tau and seed\n"
     "  --table NAME        of --band (default metrics) and --last (default evaluation)\n"
+    "  --batch             many exports in one process: each line of standard input has the arguments of one,\n"
+    "                      separated by tabs. Each answer ends with a line of a form feed and its exit status\n"
     "  --images OUT        images of a samples file or of a data set (orw grid --help has their names) as OUT:\n"
     "                      NAME.npy for NumPy; NAME/, PNG files with labels.tsv and captions.tsv; NAME.h5, samples\n"
     "    --set KEY=VALUE   ... brought to data.size=N, data.colour=grey|rgb\n"
@@ -327,7 +330,7 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
     return print_table(files->words[0], files->words[1]);
 }
 
-int orw_cli_export(int argc, char **argv) {
+static int export_once(int argc, char **argv) {
     request asked = {0};
     const orw_cli_option options[] = {{"--list", ORW_CLI_SWITCH, &asked.list, 0, 0},
                                       {"--last", ORW_CLI_SWITCH, &asked.last, 0, 0},
@@ -342,4 +345,25 @@ int orw_cli_export(int argc, char **argv) {
                                       {"--smooth", ORW_CLI_INT, &asked.smooth, 1, 1 << 20},
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 1, INT_MAX, answer, &asked);
+}
+
+/* No table holds a form feed, so a reader can tell where an answer ends. */
+static int export_batch(char *command) {
+    ORW_LOCAL(orw_free) char *line = NULL;
+    size_t capacity = 0;
+    while (getline(&line, &capacity, stdin) > 0) {
+        ORW_LOCAL(orw_free) char **words = calloc(strlen(line) + 3, sizeof *words);
+        if (!words) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
+        int count = 0;
+        words[count++] = command;
+        line[strcspn(line, "\r\n")] = '\0';
+        for (char *rest = line; rest;) words[count++] = strsep(&rest, "\t");
+        printf("\f%d\n", export_once(count, words));
+        if (fflush(stdout) != 0) break;
+    }
+    return 0;
+}
+
+int orw_cli_export(int argc, char **argv) {
+    return argc == 2 && strcmp(argv[1], "--batch") == 0 ? export_batch(argv[0]) : export_once(argc, argv);
 }

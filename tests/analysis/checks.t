@@ -1,6 +1,7 @@
 # shellcheck shell=sh
 # checks.t - version 5 of the rules on cases whose verdicts are known, and tables of checks as people write and save them.
 . "$ORW_ROOT/tests/tap.sh"
+! command -v gnuplot > /dev/null || svg_only
 steps=$ORW_ROOT/analysis/steps.pl
 world() { rm -rf "$1" && "$ORW_ROOT/tests/analysis/world.pl" "$@"; }
 judge() { "$steps" judge --out "$@"; }
@@ -65,7 +66,7 @@ END
 }
 like "$(summary 790)" 'C7 .*: reproduced.* 0.80 to 0.790[ ±0-9.]*$' "a verdict is printed with its control"
 like "$(summary 680)" 'C7 .* 0.80 to 0.680.*drift.* 60%' "and with the share of drift, where that is large"
-like "$(perl -0pe 's/<\/table>.*//s' summed/report.html)" 'drift.* 60%' "so is it in the report's table"
+like "$(perl -0pe 's/<details.*?<\/details>//gs' summed/report.html)" 'drift.* 60%' "so is it in the report, unfolded"
 printf 'claim,quantity,value,runs,against,test,bound\nC7,reward_mean,difference,orw:0,cool:0,above,0\n' > against-control.csv
 judge summed --checks compression=against-control.csv
 unlike "$(of summed C7 verdict changes)" '^$\|τ' "the τ of a control is no change to the paper's settings"
@@ -135,7 +136,7 @@ steered alike 0.5 0.4 0.4
 is "$(of alike C6 verdict)" "not reproduced" "or less variety among the trucks"
 steered borderline 0.4 0.5 0.4 0.45:0.1
 like "$("$steps" summary --out borderline)" "One interval contains its threshold: share of the gain" "the terminal names the check that is open"
-like "$(grep 'most of the gain' borderline/figures/findings.tsv)" "inconclusive.* 50 ± 27% .*bound of 50%.*paper's 86%" "an open statement gives its number, and what that excludes"
+like "$(grep 'most of the gain' borderline/figures/findings.tsv)" "inconclusive.*50 ± 27% .*bound of 50%.*paper's 86%" "an open statement gives its number, and what that excludes"
 steered borderline 0.4 0.4:0.01 0.4 0.45:0.1
 like "$("$steps" summary --out borderline)" "2 intervals contain their thresholds. One of them: share of the gain" "and counts several"
 
@@ -277,6 +278,7 @@ sed -i 's/^run.group\tlogit$/run.group\torw/' wide/figures/data/target_image/run
 like "$(judge wide 2>&1)" '^warning: .*orw:0 fits 2' "the suite's checks say that they fit several settings"
 
 if command -v gnuplot > /dev/null; then
+    legend() { awk -F '\t' '$1 == "legend" { print $2 }' "$1.about" | paste -sd '|'; }
     echo 'orw orw 0 watched_p_even:0.5:0.9' | world single target_image
     "$steps" draw --out single --only target_image/figure-3 > /dev/null
     exists single/figures/target_image/figure-3.svg "a figure is drawn with the one panel that has runs"
@@ -286,10 +288,10 @@ logit orw 0 even_digit.score=logit weight.tau=0.05
 cool orw 0 even_digit.score=difference weight.tau=0
 END
     "$steps" draw --out scores --only target_image/figure-3 > /dev/null
-    like "$(grep '^labels' scores/figures/data/target_image/figure-3-2.gp)" '"α = 0" "no reward, α = 0"' "the reward's keys do not label a control"
+    like "$(legend scores/figures/target_image/figure-3)" '^α = 0|no reward, α = 0|' "the reward's keys do not label a control"
     printf 'early orw 0 evaluate.every=1 reward_mean:0:2\norw orw 1 evaluate.every=9 reward_mean:0:1\n' | world often mine
     "$steps" draw --out often --only mine/reward_vs_update > /dev/null
-    like "$(grep '^labels' often/figures/data/mine/reward_vs_update.gp)" '"α = 0" "α = 1"' "nor does the evaluation interval, where α tells runs apart"
+    like "$(legend often/figures/mine/reward_vs_update)" '^α = 0|α = 1$' "nor does the evaluation interval, where α tells runs apart"
 fi
 
 for table in "$ORW_ROOT"/analysis/*/checks.tsv; do

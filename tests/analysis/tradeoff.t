@@ -1,6 +1,8 @@
 # shellcheck shell=sh
 # tradeoff.t - methods compared at equal diversity, on runs whose answers are worked out by hand.
 . "$ORW_ROOT/tests/tap.sh"
+needs gnuplot
+svg_only
 steps=$ORW_ROOT/analysis/steps.pl
 runs=out/figures/data/mine/runs
 "$ORW_ROOT/tests/analysis/world.pl" out mine <<END
@@ -36,24 +38,26 @@ printf 'name\tkind\tquantity\nx\ttradeoff\treward_mean spread\n' > out/figures/d
 "$steps" draw --out out --only mine/x > /dev/null
 is "$(tail -n +2 out/figures/data/mine/x.1.dat | cut -f 1,2,5 | xargs)" "2 1 nan 1.9 2 2 1.8 5 0.5 1 9 0" "a figure's line goes from the base model down to α = 0"
 like "$(cat out/figures/mine/x.about)" 'through α = 2, 0.5, 0 or through 1, 0\.' "as its caption says"
-like "$(cat out/figures/mine/x.svg)" '>raft<' "and is named by its method, without a τ that it does not use"
+like "$(cat out/figures/mine/x.svg)" '>RAFT<' "and is named by its method, without a τ that it does not use"
 printf 'name\tkind\tquantity\tcaption\nx\ttradeoff\treward_mean spread\t%s\n' "$(seq -s ' ' 1001 1060)" > out/figures/data/mine/figures.tsv
 "$steps" draw --out out --only mine/x > /dev/null
-is "$(grep -o '>10[0-9][0-9] ' out/figures/mine/x.svg | xargs)" ">1001 >1025 >1049" "a figure of one panel has its caption, wrapped"
+is "$(grep -c '>.*10[0-9][0-9] 10' out/figures/mine/x.svg) $(grep -oE '\b10[0-6][0-9]\b( |<)' out/figures/mine/x.svg | tr -d ' <' | sort -u | wc -l)" "3 60" "a figure of one panel has its caption, wrapped"
 printf 'name\tkind\tquantity\truns\tpaper\nx\tcurves\treward_mean\ta:0 a:2\t7 -\n' > out/figures/data/mine/figures.tsv
 "$steps" draw --out out --only mine/x > /dev/null
-is "$(grep "#gpPt3' transform='translate" out/figures/mine/x.svg | sort -u | wc -l)" 1 "a final value of the paper is a square, which no curve can be taken for"
+# marks OUT TYPE: the places of gnuplot's marks in the plot, without its legend.
+marks() { grep -o "#gpPt$2' transform='translate([0-9.,]*" "$1/figures/data/mine/x-panel.svg" | sort -u | wc -l; }
+is "$(marks out 3)" 1 "a final value of the paper is an open square, which no curve can be taken for"
 cp -R out longer
-perl -i -pe 'if (s/^100\t//) { my $rest = $_; $_ = join "", map { "${_}00\t$rest" } 1 .. 6 }' longer/figures/data/mine/runs/a-alpha2-*/evaluation.tsv
+perl -i -pe 'if (s/^100\t//) { my $rest = $_; $_ = join "", map { "${_}00\t$rest" } 1 .. 20 }' longer/figures/data/mine/runs/a-alpha2-*/evaluation.tsv
 printf 'name\tkind\tquantity\truns\tpaper\nx\tcurves\treward_mean\ta:0 a:2\t7 7\n' > longer/figures/data/mine/figures.tsv
 "$steps" draw --out longer --only mine/x > /dev/null
-is "$(grep -o "#gpPt3' transform='translate([0-9.]*" longer/figures/mine/x.svg | sort -u | wc -l)" 2 "and stands at the last update of its own curve"
-is "$(grep -c "#gpPt6' transform='translate" longer/figures/mine/x.svg)" 2 "the evaluations of a curve are marked only if it has few"
+is "$(marks longer 3) $(tail -q -n 1 longer/figures/data/mine/x.paper?.dat | xargs)" "2 100 7 2000 7" "and stands at the last update of its own curve"
+is "$(marks longer 6) $(marks longer 4)" "2 5" "all evaluations of a curve are marked only if it has few"
 legends() { # legends RUNS: how often RAFT is named in a figure whose second panel shows these runs
     printf 'name\tkind\tquantity\truns\nx\ttradeoff\treward_mean spread\t*\nx\ttradeoff\tspread reward_mean\t%s\n' "$1" > out/figures/data/mine/figures.tsv
-    "$steps" draw --out out --only mine/x > /dev/null && grep -o '>raft</t[se]' out/figures/mine/x.svg | wc -l
+    "$steps" draw --out out --only mine/x > /dev/null && grep -o '>RAFT</t[se]' out/figures/mine/x.svg | wc -l
 }
-is "$(legends '*') $(legends 'a b')" "1 2" "panels share a legend only if they show the same runs"
+is "$(legends '*') $(legends 'a b')" "1 1" "panels share one legend, also if they show different runs"
 
 "$ORW_ROOT/tests/analysis/world.pl" two mine <<END
 a orw 0.3 reward_mean:1:2 pairwise_variance:1:0.9 weight.tau=2
@@ -76,7 +80,7 @@ b orw 1 reward_mean:1:1 weight.tau=0
 END
 printf 'name\tkind\tquantity\nx\tfrontier\treward_mean update\n' > controls/figures/data/mine/figures.tsv
 "$steps" draw --out controls --only mine/x > /dev/null
-is "$(grep -o "<use .*color='#888888'" controls/figures/mine/x.svg | grep -o 'gpPt[0-9]*' | sort -u | wc -l)" 2 "two controls are grey, with different marks"
+is "$(grep -o "<use .*color='#CC79A7'" controls/figures/mine/x.svg | grep -o 'gpPt[0-9]*' | sort -u | wc -l)" 2 "two controls have the controls' colour, with different marks"
 
 sed -i '$s/\t9\t/\tnan\t/' $runs/a-alpha0-seed3/evaluation.tsv
 is "$(found reward_mean,end,a:spread=80%,)" "6 2 not tested" "a seed with a diverged run has no number"

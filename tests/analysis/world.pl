@@ -24,6 +24,7 @@ while (my $line = <STDIN>) {    ## no critic
     my ($method, $alpha) = splice @words, 0, 2;
     my %keys = map { /\A([\w.]+)=(.*)/ } @common, @words;
     my %columns = map { /\A(\w+):(.*)/ ? ($1 => [ split /:/, $2 ]) : () } @common, @words;
+    my $updates = (delete $columns{update} // [ 0, 100 ])->[1];
     my @names = sort keys %columns;
     for my $seed (1 .. $seeds // 3) {
         my $run = "$group-alpha$alpha-seed$seed";
@@ -32,7 +33,7 @@ while (my $line = <STDIN>) {    ## no critic
             [ 'run.seed', $seed ], (map { /\A(\w+\.\w+)=(.*)/ ? [ "run.$1", $2 ] : () } @words),
             [ configuration => join '\n', map { "$_ = $keys{$_}" } sort keys %keys ]);
         put("$data/runs/$run/evaluation.tsv", [ '# update', 'samples_scored', @names ], [ 0, 0, map { $columns{$_}[0] } @names ],
-            [ 100, 6400, map { $columns{$_}[1] + ($seed - 2) * ($columns{$_}[2] // 0.001) } @names ]);
+            [ $updates, 6400, map { $columns{$_}[1] + ($seed - 2) * ($columns{$_}[2] // 0.001) } @names ]);
     }
 }
 put("$data/runs.tsv", [ '# name', qw(method alpha seed complete) ], @listed);

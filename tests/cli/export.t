@@ -60,6 +60,10 @@ seed2${tab}orw${tab}0.3${tab}-${tab}2${tab}30${tab}0.5" "--last, a row per run"
 run sh -c "cd seed1 && '$orw' export --last --table metrics run.h5 | tail -n 1 | cut -f 1,6"
 is "$out" "seed1${tab}30" "--last --table, from inside the directory"
 
+printf 'seed1/run.h5\tevaluation\nseed1/run.h5\tnothing\n--provenance\tseed2/run.h5\n' > requests
+is "$("$orw" export --batch < requests 2>&1)" "$("$orw" export seed1/run.h5 evaluation; printf '\f0\n'; "$orw" export seed1/run.h5 nothing 2>&1; printf '\f2\n'
+    "$orw" export --provenance seed2/run.h5; printf '\f0\n')" "--batch answers as single calls do, also after a failure"
+
 # What was printed stands for the run file: each answer is the same.
 for seed in 1 2 3; do
     mkdir -p "printed/seed$seed"

@@ -5,6 +5,7 @@ package Repro::Export;
 #
 #   runs.tsv                               the runs: name, setting, alpha, seed, complete
 #   runs/RUN/{evaluation,provenance}.tsv   likewise of the base models, runs/base*
+#   runs/RUN/rewards.tsv                   the mean reward of each round, or of up to 100 equal blocks of rounds
 #   runs/RUN/samples.tsv                   the final samples, where they are rows of a table
 #   runs/RUN/best.tsv                      the best three designs of a search
 #   others/RUN.tsv                         text_image: the evaluation on prompts that were never fine-tuned on
@@ -15,30 +16,19 @@ package Repro::Export;
 use strict;
 use warnings;
 use Exporter 'import';
-use File::Copy qw(copy);
-use File::Path qw(make_path remove_tree);
-use List::Util qw(uniq);
-use Repro::Table qw(cells_of content_of names_in number read_pairs write_file write_table);
-our @EXPORT_OK = qw(experiments_in export_experiment call);
+use List::Util qw(min sum uniq);
+use Repro::Table qw(cells_of content_of copy_file make_folder names_in number read_pairs write_file write_table);
+use Repro::Tool qw(exported);
+our @EXPORT_OK = qw(experiments_in export_experiment remove_folder);
 
 use constant RULES => 5;
 my @OWN = qw(checks figures);
 my @THEORY = qw(verdicts points gaussians minimiser bound trade coupling);
 
-# call(COMMAND...): (success, what it printed, errors included).
-sub call {
-    my @command = @_;
-    my $child = open(my $said, '-|') // die "no process for $command[0]: $!\n";
-    if (!$child) {
-        open STDERR, '>&', \*STDOUT or exit 127;
-        no warnings 'exec';    ## no critic
-        exec { $command[0] } @command or print "$command[0]: $!\n";
-        close STDOUT;
-        require POSIX;
-        POSIX::_exit(127);
-    }
-    my $text = do { local $/; <$said> } // '';
-    return (close $said, $text);
+sub remove_folder {
+    my @there = grep { -e || -l } @_ or return;
+    require File::Path;
+    return File::Path::remove_tree(@there);
 }
 
 # The folders of OUT that hold an experiment's results.
@@ -51,7 +41,8 @@ sub experiments_in {
 # Dies with orw's own words.
 sub table_text {
     my ($orw, $from, $table) = @_;
-    my ($done, $text) = call($orw, 'export', $table eq 'provenance' ? ('--provenance', $from) : $table eq 'samples' ? ('--rows', '-', $from) : ($from, $table));
+    my %options = (provenance => ['--provenance'], samples => [qw(--rows -)], rewards => [qw(--band reward_mean --against round)]);
+    my ($done, $text) = exported($orw, $options{$table} ? (@{ $options{$table} }, $from) : ($from, $table));
     die(($text =~ s/\n+\z//r =~ s/.*\n//sr =~ s/\Aorw: error: //r) . "\n") unless $done;
     return $text =~ s/\A(?:warning: \Q$from\E: .*\n)+//r;
 }
@@ -69,17 +60,34 @@ sub export_best {
     return write_file($to, map { join("\t", @$_) . "\n" } $header // [], @rows);
 }
 
+# A run without rounds, such as a base model's, has none.
+sub export_rewards {
+    my ($orw, $folder, $to) = @_;
+    return -f "$folder/rewards.tsv" && copy_file("$folder/rewards.tsv", $to) unless -e "$folder/run.h5";
+    my @cells = (eval { table_text($orw, "$folder/run.h5", 'rewards') } // '') =~ /^([0-9]+)\t(\S+)/mg or return;
+    my $rounds = @cells / 2;
+    my $size = int(($rounds + 99) / 100);
+    my @blocks;
+    for (my $first = 0; $first < $rounds; $first += $size) {
+        my $last = min($first + $size, $rounds) - 1;
+        my @rewards = grep { !/nan/ } map { $cells[ 2 * $_ + 1 ] } $first .. $last;
+        push @blocks, { first_round => $cells[ 2 * $first ], last_round => $cells[ 2 * $last ], reward_mean => @rewards ? sprintf '%.9g', sum(@rewards) / @rewards : 'nan' };
+    }
+    return write_table($to, [qw(first_round last_round reward_mean)], @blocks);
+}
+
 # A run that was published is a folder of tables, and complete.
 sub export_run {
     my ($orw, $folder, $to) = @_;
     my $published = !-e "$folder/run.h5";
     my $from = $published ? $folder : "$folder/run.h5";
-    make_path($to);
+    make_folder($to);
     export_table($orw, $from, 'provenance', $to);
     my $about = read_pairs("$to/provenance.tsv");
     my $complete = $published || -f "$folder/policy.h5";
     export_table($orw, $from, 'evaluation', $to) if $complete;
-    unlink "$to/samples.tsv", "$to/best.tsv";
+    unlink "$to/samples.tsv", "$to/best.tsv", "$to/rewards.tsv";
+    export_rewards($orw, $folder, "$to/rewards.tsv") if $complete;
     export_best("$folder/best.csv", $about, "$to/best.tsv") if $complete && defined $about->{'data.table'} && -f "$folder/best.csv";
     export_table($orw, "$folder/samples/final.h5", 'samples', $to) if $complete && defined $about->{'data.table'} && -f "$folder/samples/final.h5";
     return { (map { $_ => $about->{"run.$_"} } qw(alpha seed)), method => $about->{'run.setting'}, complete => $complete ? 'yes' : 'no' };
@@ -98,18 +106,18 @@ sub export_runs {
         $kept{$name} = 1;
         push @runs, { %$run, name => $name } unless ($run->{method} // '') eq 'base';
     }
-    remove_tree("$data/runs/$_") for grep { !$kept{$_} } names_in("$data/runs");
+    remove_folder("$data/runs/$_") for grep { !$kept{$_} } names_in("$data/runs");
     return write_table("$data/runs.tsv", [qw(name method alpha seed complete)], @runs);
 }
 
 sub export_held_out {
     my ($orw, $results, $data, $skipped) = @_;
-    remove_tree("$data/others");
+    remove_folder("$data/others");
     for my $name (uniq 'base', names_in("$data/runs")) {
         my ($published) = grep { -f } "$results/runs/$name/others.tsv", "$results/published/others/$name.tsv";
         my $is_complete = -f "$results/others/$name/policy.h5";
         next unless $is_complete || $published;
-        make_path("$data/others");
+        make_folder("$data/others");
         my $to = "$data/others/$name.tsv";
         eval { write_file($to, $is_complete ? table_text($orw, "$results/others/$name/run.h5", 'evaluation') : content_of($published)); 1 } or push @$skipped, $@;
     }
@@ -119,10 +127,10 @@ sub export_held_out {
 sub export_experiment {
     my ($orw, $out, $experiment) = @_;
     my ($results, $data, @skipped) = ("$out/$experiment", "$out/figures/data/$experiment");
-    make_path("$data/base");
+    make_folder("$data/base");
     unlink "$data/base/metrics.tsv", map { "$data/$_.tsv" } @OWN, @THEORY;
-    copy("$results/published/$_", "$data/$_") for grep { -f "$results/published/$_" } map { "$_.tsv" } 'provenance', @OWN, @THEORY;
-    write_file("$data/$_.tsv", content_of("$results/experiment.$_.tsv")) for grep { -f "$results/experiment.$_.tsv" } @OWN;
+    copy_file("$results/published/$_", "$data/$_") for grep { -f "$results/published/$_" } map { "$_.tsv" } 'provenance', @OWN, @THEORY;
+    copy_file("$results/experiment.$_.tsv", "$data/$_.tsv") for grep { -f "$results/experiment.$_.tsv" } @OWN;
     export_runs($orw, $results, $data, \@skipped) if -d "$results/runs" && !-f "$results/results/run.h5";
     export_held_out($orw, $results, $data, \@skipped);
     if (-f "$results/base/run.h5") { eval { export_table($orw, "$results/base/run.h5", 'metrics', "$data/base") } // ($@ and push @skipped, $@) }

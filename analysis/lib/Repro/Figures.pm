@@ -1,29 +1,30 @@
 package Repro::Figures;
 
-# Step 4: the figures that analysis/figures.tsv declares, from the exported tables, into OUT/figures/EXPERIMENT. Each panel leaves its numbers
-# and a gnuplot script of a few assignments in the tables' folder, and each figure a NAME.about, which the report reads.
+# Step 4: the figures that analysis/figures.tsv declares, from the exported tables, into OUT/figures/EXPERIMENT. Each leaves its numbers and
+# its gnuplot script in the tables' folder, and a NAME.about, which the report reads. Without gnuplot there are only tables and samples.
 
 use strict;
 use warnings;
 use Exporter 'import';
-use File::Copy qw(copy);
-use File::Path qw(make_path);
-use List::Util qw(max min uniq);
-use POSIX ();
+use List::Util qw(any min uniq);
 use Repro::Controls qw(with_controls);
-use Repro::Export qw(call);
 use Repro::Measure qw(is_value missing_column shown_run takes_two);
+use Repro::Page qw(page_script panel_script);
 use Repro::Panels qw(panel_of is_kind);
+use Repro::Plot qw(quoted);
 use Repro::Rows qw(has_rows);
 use Repro::Runs qw(select_settings);
-use Repro::Table qw(content_of names_in number read_table read_with_defaults refuse write_file);
-use Repro::Words qw(for_drawn for_rows labels_of);
-our @EXPORT_OK = qw(declared_figures draw_experiment failures_of);
+use Repro::Styles qw(assign_styles);
+use Repro::Svg qw(shorten_svg);
+use Repro::Table qw(content_of copy_file make_folder names_in number read_table read_with_defaults refuse write_file);
+use Repro::Tool qw(call is_on_path);
+use Repro::Verdicts qw(changes_of);
+use Repro::Words qw(figure_labels for_drawn for_rows);
+our @EXPORT_OK = qw(declared_figures draw_experiment);
 
 my ($without_cairo, $has_cairo, @children);
 
 sub say_line { print 'figures: ', @_, "\n"; return }
-sub quoted { return "'" . ($_[0] =~ s/[\x00-\x1f\x7f]/ /gr =~ s/'/''/gr) . "'" }
 sub words { return join ' ', map { '"' . tr/"\\/  /r . '"' } @_ }
 
 # A failure leaves NAME.error among the tables, for the report: that is written by another process.
@@ -34,19 +35,14 @@ sub not_drawn {
     return say_line($line);
 }
 
-sub failures_of {
-    my ($experiment) = @_;
-    return map { content_of("$experiment->{data}/$_") } grep { /\.error\z/ } names_in($experiment->{data});
-}
-
 # A user's table travels with the results, which may be someone else's: it names neither scripts nor paths.
 sub check_users_row {
     my ($row) = @_;
     my $expect = sub { my ($column, $what, $good) = @_; refuse($row, "$column: found '$row->{$column}', expected $what") unless $good };
     my @quantities = split ' ', $row->{quantity};
-    my $count = { pairs => 2, frontier => 2, tradeoff => 2, samples => 0, table => @quantities || 1 }->{ $row->{kind} } // 1;
+    my $count = { pairs => 2, frontier => 2, tradeoff => 2, samples => 0, rounds => min(2, @quantities || 1), table => @quantities || 1 }->{ $row->{kind} } // 1;
     $expect->('name', 'up to 64 letters, digits, _ and -', scalar $row->{name} =~ /\A\w[\w-]{0,63}\z/a);
-    $expect->('kind', 'curves, alpha, pairs, frontier, tradeoff, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
+    $expect->('kind', 'curves, rounds, alpha, pairs, frontier, tradeoff, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
     $expect->('quantity', "$count of the columns of the evaluations", @quantities == $count);
     $expect->('value', 'base, end, gain or relative', is_value($row->{value}) && !takes_two($row->{value})) if $row->{value} ne '';
     $expect->('place', 'own or folded', scalar $row->{place} =~ /\A(?:own|folded)\z/);
@@ -74,8 +70,9 @@ sub users_figures {
 sub declared_figures {
     my ($results, $experiment) = @_;
     my @rows = read_table("$results->{home}/figures.tsv", qw(name experiment place title kind quantity value runs samples paper caption));
-    is_kind($_->{kind}) or refuse($_, "kind: found '$_->{kind}', expected curves, alpha, pairs, frontier, tradeoff, table, columns, best or a gnuplot script") for @rows;
-    @rows = grep { $_->{experiment} eq $experiment->{name} || $_->{experiment} eq '*' && $experiment->{name} ne 'theory' } @rows;
+    is_kind($_->{kind}) or refuse($_, "kind: found '$_->{kind}', expected curves, rounds, alpha, pairs, frontier, tradeoff, table, columns, best or a gnuplot script") for @rows;
+    my %applies = ($experiment->{name} => 1, "$experiment->{subject}*" => 1, '*' => $experiment->{name} ne 'theory');
+    @rows = grep { $applies{ $_->{experiment} } } @rows;
     for my $column (($experiment->{own}{claims} // '') =~ /(?:\A|,) *([a-z]\w*)/g) {
         next if grep { $_->{kind} eq 'curves' && $_->{quantity} eq $column } @rows;
         push @rows, { name => "${column}_vs_update", place => 'own', title => $column, kind => 'curves', quantity => $column, runs => '*',
@@ -91,21 +88,25 @@ sub write_script {
     return write_file($path, (map { "$_=" . (ref $set{$_} ? quoted(words(@{ $set{$_} })) : quoted($set{$_})) . "\n" } sort keys %set), "load here.'/$script'\n");
 }
 
-# Runs in the tables' folder, so that lists of files are lists of words.
+# gnuplot(AT, [SCRIPT, OUTPUT, SHEET...]...): one process draws them all. It runs in the tables' folder, so that lists of files are lists of words.
 sub gnuplot {
-    my ($at, $script, $output, @sheets) = @_;
-    my ($file, $format) = $output =~ m{([^/]*\.(\w+))\z};
+    my ($at, @jobs) = @_;
+    my @formats = map { $_->[1] =~ /\.(\w+)\z/ } @jobs;
+    my $file = $jobs[0][1] =~ s{.*/}{}sr;
     unlink "$at->{data}/$file.error";
-    return 0 if $without_cairo && $format ne 'svg';
+    return 0 if $without_cairo && $formats[0] ne 'svg';
     local $ENV{TZ} = 'UTC0';
-    my $set = 'here=' . quoted($at->{home}) . "; format='$format'; output=" . quoted($output);
-    my ($done, $said) = call('env', '-C', $at->{data}, 'gnuplot', '-d', '-e', $set, $script);
-    ($done, $said) = call('env', '-C', $at->{data}, "$at->{home}/svg.pl", $output, @sheets) if $done && $format eq 'svg';
-    write_file($output, content_of($output) =~ s{(/CreationDate \(D:)[0-9]{14}}{${1}19700101000000}r) if $done && $format eq 'pdf';
+    my @arguments = map { ('-e', 'here=' . quoted($at->{home}) . "; format='$formats[$_]'; output=" . quoted($jobs[$_][1]) . '; reset', $jobs[$_][0]) } 0 .. $#jobs;
+    my ($done, $said) = call({ in => $at->{data} }, 'gnuplot', '-d', @arguments);
+    for my $job ($done ? @jobs : ()) {
+        my (undef, $output, @sheets) = @$job;
+        ($done, $said) = (0, $@) if $output =~ /\.svg\z/ && !eval { shorten_svg($output, map { "$at->{data}/$_" } @sheets); 1 };
+        write_file($output, content_of($output) =~ s{(/CreationDate \(D:)[0-9]{14}}{${1}19700101000000}r) if $output =~ /\.pdf\z/ && -f $output;
+    }
     return 1 if $done;
-    unlink $output;
+    unlink map { $_->[1] } @jobs;
     die 'gnuplot does not draw SVG, expected one that does: ' . ($said =~ s/\s+\z//r =~ s/.*\n//sr) . "\n"
-        if $format eq 'svg' && $said =~ /ambiguous terminal type|error while loading shared libraries/;
+        if $formats[0] eq 'svg' && $said =~ /ambiguous terminal type|error while loading shared libraries/;
     $without_cairo = $said =~ /ambiguous terminal type/;
     $without_cairo ? say_line('gnuplot was built without cairo: SVG alone, no PNG or PDF') : not_drawn($at, $file, $said || 'gnuplot failed');
     return 0;
@@ -122,7 +123,7 @@ sub sheet {
     my $prompts = $run->{about}{'prompts.count'} // '';
     my $columns = $prompts =~ /\A[1-9][0-9]?\z/ && $prompts > 1 ? $prompts : 8;
     $at->{sheets}{$name} //= do {
-        my ($done, $said) = !-f "$samples/final.h5" ? (copy("$samples/sheet.png", "$at->{figures}/$name.png"), '')
+        my ($done, $said) = !-f "$samples/final.h5" ? (eval { copy_file("$samples/sheet.png", "$at->{figures}/$name.png"); 1 } // 0, '')
             : call($at->{orw}, 'grid', "$samples/final.h5", "$at->{figures}/$name.png", '--count', $columns * min($columns, 8), '--columns', $columns, '--scale', 1);
         unlink "$at->{data}/$name.error";
         not_drawn($at, $name, $said =~ s/\s+\z//r =~ s/.*\n//sr) if !$done && $said;
@@ -136,7 +137,7 @@ sub sheets_of {
     my ($at, $experiment, @rows) = @_;
     my @selectors = map { split ' ', $_->{samples} } @rows;
     my @settings = with_controls($experiment, map { select_settings($experiment, $_) } grep { $_ ne 'base' } @selectors);
-    my @labels = labels_of(@settings);
+    my @labels = figure_labels(@settings);
     my @bases = (grep { $_ eq 'base' } @selectors) ? uniq map { sheet($at, $_, 1) } @settings : ();
     @bases = $bases[0] if @bases && !grep { $_ eq '*' } @selectors;
     return ((map { [ $_, 'base model' . (@bases > 1 ? s/\Agrid-base-?/ /r : '') ] } @bases),
@@ -152,38 +153,6 @@ sub columns_told {
     return @prompts > 1 && @prompts <= 12 ? "The samples' columns: " . join('; ', @prompts) . '.' : ();
 }
 
-sub legend_of {
-    my ($panel) = @_;
-    my $set = $panel->{set};
-    return join "\n", $panel->{script}, $set->{styles} // '', @{ $set->{labels} }, map { length $set->{$_} ? $_ : () } qw(base paper);
-}
-
-# Up to three panels stand side by side, and share their legend if it is the same. This gives its number of rows, or 0 if they do not.
-sub shared_legend_rows {
-    my @panels = @_;
-    return 0 if @panels < 2 || @panels > 3 || grep({ $_->{whole} } @panels) || uniq(map { legend_of($_) } @panels) > 1;
-    my @entries = (@{ $panels[0]{set}{labels} }, 'base model', $panels[0]{set}{paper} ? 'paper (off its plots)' : ());
-    my ($page_letters, $mark_letters) = (100, 8);
-    my $columns = int($page_letters / ($mark_letters + max(map { length } @entries))) || 1;
-    return POSIX::ceil(@entries / $columns);
-}
-
-# Panels above sheets, at the width of one column of a paper or of two (page.gp).
-sub write_page {
-    my ($at, $script, $columns, $panels, $sheets, $caption) = @_;
-    my @files = map { "../../$at->{name}/$_->[0].png" } @$sheets;
-    my @sizes = map { [ unpack 'x16 N N', content_of("$at->{data}/$_") . "\0\0\0\1" x 6 ] } @files;
-    my $shared_rows = shared_legend_rows(@$panels);
-    my $rows = $shared_rows || max(map { $_->{key_rows} } @$panels);
-    my $tall = min(1000, map { int(1000 * $_->[1] / ($_->[0] || 1)) } @sizes);
-    my $width = $columns == 1 ? 70 : 150;
-    write_file("$at->{data}/$script", "columns='$columns'\nacross=3\ntall=$tall\nrows=$rows\n", $shared_rows ? "shared_key=1\n" : (),
-        'panels=' . quoted(join ' ', map { $_->{name} } @$panels) . "\n",
-        'sheets=' . quoted("@files") . "\nsizes=" . quoted(join ' ', map { @$_ } @sizes) . "\n", 'under=' . quoted(words(map { $_->[1] } @$sheets)) . "\n",
-        'lines=' . quoted(words($caption =~ /(\S.{0,$width})(?: +|\z)/g)) . "\nload here.'/page.gp'\n");
-    return @files;
-}
-
 sub wait_for_children { my ($left) = @_; waitpid shift @children, 0 while @children > $left; return }
 
 # PNG and PDF take longest and nothing reads them: once one has worked, they are drawn beside the rest.
@@ -194,31 +163,51 @@ sub draw_with_cairo {
     my $child = fork // return gnuplot(@arguments);
     return push @children, $child if $child;
     eval { gnuplot(@arguments); 1 } or print STDERR $@;
-    STDOUT->flush;
+    close STDOUT;
+    require POSIX;
     return POSIX::_exit(0);
 }
 
-sub draw_files {
-    my ($at, $name, $panels, $sheets, $caption) = @_;
-    my ($script, @files) = ("$panels->[0]{name}.gp");
-    @files = write_page($at, $script = "$name-page.gp", 2, $panels, $sheets, $caption) if @$panels > 1 || @$sheets;
-    return 0 unless gnuplot($at, $script, "$at->{figures}/$name.svg", @files);
-    draw_with_cairo($at, $script, "$at->{figures}/$name.$_") for 'png', $script =~ /-page/ ? 'pdf' : ();
-    return 1;
+# A figure with a gnuplot script of its own: what the report shows of it, or nothing.
+sub draw_script {
+    my ($at, $name, $panel, %set) = @_;
+    write_script("$at->{data}/$panel->{name}.gp", $panel->{script}, %set, %{ $panel->{set} });
+    return unless gnuplot($at, [ "$panel->{name}.gp", "$at->{figures}/$name.svg" ]);
+    draw_with_cairo($at, [ "$panel->{name}.gp", "$at->{figures}/$name.png" ]);
+    return [ panel => "$at->{name}/$name.svg" ];
 }
 
-# A panel by itself, narrow, so that the report can set panels side by side or one below the other.
-sub draw_for_report {
-    my ($at, $figure, $panel) = @_;
-    return "$at->{name}/$figure.svg" if $panel->{whole};
-    write_page($at, "$panel->{name}-panel.gp", 1, [$panel], [], '');
-    return gnuplot($at, "$panel->{name}-panel.gp", "$at->{data}/$panel->{name}-panel.svg") ? "data/$at->{name}/$panel->{name}-panel.svg" : ();
+sub placed_sheet {
+    my ($at, $name, $label) = @_;
+    my $file = "../../$at->{name}/$name.png";
+    my ($width, $height) = map { $_ || 1 } unpack 'x16 N N', content_of("$at->{data}/$file") . "\0" x 24;
+    return { file => $file, label => $label, width => $width, height => $height };
+}
+
+# NAME.gp draws the figure, and NAME-1.gp and so on one of several panels. The report shows narrow panels, with a legend of its own making.
+sub draw_plots {
+    my ($at, $name, $panels, $sheets, $caption) = @_;
+    my @headings = headings_of(@$panels);
+    $_->{heading} = shift @headings for @$panels;
+    my @legend = assign_styles(map { @{ $_->{plot}{series} } } @$panels);
+    my $is_odd = any { (number($_->{first}{about}{'prompts.count'}) // 0) =~ /\A[357]\z/ } map { @{ $_->{settings} } } @$panels;
+    my @placed = map { +{ %{ placed_sheet($at, @$_) }, is_odd => $is_odd } } @$sheets;
+    write_file("$at->{data}/$name.gp", page_script({ panels => $panels, legend => \@legend, sheets => \@placed, sheets_first => $panels->[0]{sheets_first}, caption => $caption }));
+    for my $p (0 .. $#$panels) {
+        my $panel = $panels->[$p];
+        my @own = grep { my $style = $_; any { $_->{style} == $style } @{ $panel->{plot}{series} } } @legend;
+        write_file("$at->{data}/$panel->{name}.gp", page_script({ panels => [$panel], legend => \@own, sheets => [], caption => $caption })) if $panel->{name} ne $name;
+        write_file("$at->{data}/$panel->{name}-panel.gp", panel_script($panel, @$panels > 1 ? '(' . chr(ord('a') + $p % 26) . ") $panel->{heading}" : undef));
+    }
+    return unless gnuplot($at, [ "$name.gp", "$at->{figures}/$name.svg", map { $_->{file} } @placed ], map { [ "$_->{name}-panel.gp", "$at->{data}/$_->{name}-panel.svg" ] } @$panels);
+    draw_with_cairo($at, map { [ "$name.gp", "$at->{figures}/$name.$_" ] } 'png', @$panels > 1 || @$sheets ? 'pdf' : ());
+    return ((map { [ panel => "data/$at->{name}/$_->{name}-panel.svg" ] } @$panels), map { [ legend => $_->{label}, $_->{colour}, $_->{line} ? $_->{dash} : 0, $_->{mark} // 0 ] } @legend);
 }
 
 # What tells the runs of a figure's panels apart; empty where they begin with the same setting.
 sub headings_of {
     my @firsts = map { $_->{settings}[0] } @_;
-    return uniq(grep { defined } @firsts) > 1 ? labels_of(@firsts) : ('') x @firsts;
+    return uniq(grep { defined } @firsts) > 1 ? figure_labels(@firsts) : ('') x @firsts;
 }
 
 # A profile may lack runs or a quantity of the suite's figures, but a quantity that quantities.tsv does not know is misspelt.
@@ -229,6 +218,15 @@ sub what_is_missing {
     my ($missing) = map { missing_column($_, @{ $experiment->{settings} }) } grep { $rows[0]{is_users} || !$results->{quantities}{$_} } @quantities;
     my ($unmatched) = grep { $_ ne 'base' && !select_settings($experiment, $_) } map { split ' ', "$_->{runs} $_->{samples}" } grep { $_->{is_users} } @rows;
     return $missing // (defined $unmatched ? "no complete run fits $unmatched" : undef);
+}
+
+# Of a plot beside the paper's numbers: which of the stated settings its runs do not have.
+sub changes_told {
+    my ($results, $experiment, $row, $panel) = @_;
+    return if $row->{is_users} || !$row->{paper} || !$panel || !$panel->{plot};
+    my @stated = grep { $_->{experiment} eq $experiment->{subject} } read_table("$results->{home}/paper/settings.tsv", qw(experiment key stated preset otherwise));
+    my @changes = changes_of(\@stated, @{ $panel->{settings} }) or return;
+    return "Our settings differ from the paper's: " . join(', ', @changes) . '.';
 }
 
 sub draw_figure {
@@ -245,14 +243,20 @@ sub draw_figure {
     return unless $has_content;
     my $caption = join ' ', uniq grep { length } (map { $_->{caption} } @panels), map { columns_told($_->{first}) } map { $_->{settings}[0] // () } @sheets ? @panels : ();
     my $method = join ' ', uniq map { $_->{method} =~ /(\S.*?\.)(?= |\z)/g } @panels;
-    my @plots = grep { $_->{script} } @panels;
-    my @headings = headings_of(@plots);
-    my $below = join ' ', grep { length } $caption, $method;
-    write_script("$at->{data}/$_->{name}.gp", $_->{script}, title => $title, heading => shift @headings, caption => $below, %{ $_->{set} }) for @plots;
-    return if @plots && !draw_files($at, $name, \@plots, \@sheets, "$title. $below");
+    my $below = join ' ', grep { length } changes_told($results, $experiment, $rows[0], @panels), $caption, $method;
+    my ($script) = grep { $_->{script} } @panels;
+    my @plots = grep { $_->{plot} } @panels;
+    my @drawn;
+    if (($script || @plots) && $at->{has_gnuplot}) {
+        @drawn = (@plots ? draw_plots($at, $name, \@plots, \@sheets, "$title. $below") : (),
+            map { draw_script($at, @plots || $_ != $script ? $_->{name} : $name, $_, title => $title, caption => $below) } grep { $_->{script} } @panels) or return;
+    } elsif ($script || @plots) {
+        return unless @sheets || any { $_->{table} } @panels;
+        $below = '';
+    }
     my @sources = uniq map { "$at->{name}/runs/$_->{name}/run.h5" } grep { $_->{name} } map { values %{ $_->{by_seed} } } map { @{ $_->{settings} } } @panels;
-    write_file("$at->{figures}/$name.about", map { join("\t", map { tr/\t\n/  /r } @$_) . "\n" } [ title => $title ], [ caption => "$caption $method" ],
-        [ place => $rows[0]{place} ], (map { [ panel => $_ ] } map { draw_for_report($at, $name, $_) } @plots), (map { [ table => $_->{table} ] } grep { $_->{table} } @panels),
+    write_file("$at->{figures}/$name.about", map { join("\t", map { tr/\t\n/  /r } @$_) . "\n" } [ title => $title ], [ caption => $below ], [ place => $rows[0]{place} ],
+        [ claims => $rows[0]{claims} // '' ], @drawn, (map { [ table => $_->{table} ] } grep { $_->{table} } @panels),
         (map { [ sheet => "$at->{name}/$_->[0].png", $_->[1] ] } @sheets), map { [ source => $_ ] } sort @sources);
     return say_line("drawn $name");
 }
@@ -277,9 +281,10 @@ sub remove_drawn {
 sub draw_experiment {
     my ($results, $experiment, $orw, $wanted) = @_;
     my ($out, $name) = ($results->{out}, $experiment->{name});
-    my $at = { home => $results->{home}, orw => $orw, name => $name, data => $experiment->{data}, figures => "$out/figures/$name", results => "$out/$name" };
+    my $at = { home => $results->{home}, orw => $orw, name => $name, data => $experiment->{data}, figures => "$out/figures/$name", results => "$out/$name",
+        has_gnuplot => is_on_path('gnuplot') };
     my @rows = declared_figures($results, $experiment);
-    make_path($at->{figures});
+    make_folder($at->{figures});
     my %own = own_files($at);
     remove_drawn($at, %own) unless $wanted;
     @rows = grep { !$own{"$name/$_->{name}.about"} } @rows;

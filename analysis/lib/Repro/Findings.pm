@@ -6,9 +6,8 @@ package Repro::Findings;
 use strict;
 use warnings;
 use Exporter 'import';
-use File::Path qw(make_path);
 use List::Util qw(any first uniq);
-use Repro::Table qw(number read_table write_table);
+use Repro::Table qw(make_folder number read_table write_table);
 use Repro::Verdicts qw(best_case worst);
 use Repro::Words qw(percent with_interval);
 our @EXPORT_OK = qw(findings_of write_findings read_findings answers_of statements_of summary_of);
@@ -75,7 +74,7 @@ sub findings_of {
 
 sub write_findings {
     my ($results) = @_;
-    make_path("$results->{out}/figures");
+    make_folder("$results->{out}/figures");
     return write_table("$results->{out}/figures/findings.tsv", \@COLUMNS, findings_of($results, @{ $results->{verdicts} }));
 }
 

@@ -136,7 +136,6 @@ sub judge {
     }
     my %home = map { $_->{id} => $_->{experiment} } @{ $results->{claims} };
     my $away = sub { $_[0]{experiment} =~ s/-.*//r ne $home{ $_[0]{claim} } };
-    use sort 'stable';
     $results->{verdicts} = [ sort { $a->{place} <=> $b->{place} || $away->($a) <=> $away->($b) } @verdicts ];
     return;
 }

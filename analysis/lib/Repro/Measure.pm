@@ -7,8 +7,8 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(first max min sum uniq);
-use Repro::Table qw(names_in number);
-our @EXPORT_OK = qw(series from_median shown_run missing_column is_named is_value takes_two values_of);
+use Repro::Table qw(names_in number read_table);
+our @EXPORT_OK = qw(series training_rewards from_median shown_run missing_column is_named is_value takes_two values_of);
 
 sub all_of { my ($row, @columns) = @_; my @found = map { number($row->{$_}) } @columns; return (grep { !defined } @found) ? () : @found }
 
@@ -37,6 +37,18 @@ sub is_named { return exists $NAMED{ $_[0] } }
 sub series {
     my ($run, $quantity) = @_;
     return map { ($NAMED{$quantity} ? $NAMED{$quantity}->($_, $run) : number($_->{$quantity}))[0] // undef } @{ $run->{rows} };
+}
+
+# [[round, value]...] of the samples that a run was trained on, in the folder of its experiment's tables. Undef if their mean reward does
+# not give the quantity, or if they are not the policy's own, as in offline training.
+sub training_rewards {
+    my ($data, $run, $quantity) = @_;
+    my $score = $quantity eq 'p_even' && ($run->{config}{reward} // '') eq 'even_digit' ? $run->{config}{'even_digit.score'} // 'probability' : '';
+    my ($offset, $scale) = $quantity eq 'reward_mean' || $score eq 'probability' ? (0, 1) : $score eq 'difference' ? (0.5, 0.5) : return;
+    my $path = "$data/runs/" . ($run->{name} // '') . '/rewards.tsv';
+    return if $run->{method} eq 'offline' || !number($run->{rows}[-1]{round}) || !-f $path;
+    my @rows = grep { defined number($_->{first_round}) } eval { read_table($path, qw(first_round reward_mean)) } or return;
+    return [ map { my $reward = number($_->{reward_mean}); [ $_->{first_round}, defined $reward ? $offset + $scale * $reward : undef ] } @rows ];
 }
 
 # A setting's runs, beginning with the one of the median final reward: the lower of two, and a run without a reward counts as the lowest.

@@ -1,20 +1,22 @@
 package Repro::Panels;
 
-# The kinds of panel: each turns a row of analysis/figures.tsv into numbers in the tables' folder, and says which gnuplot script draws them
-# with which variables. Nothing where the row's runs or its quantity are not there.
+# The kinds of panel: each turns a row of analysis/figures.tsv into numbers in the tables' folder, and into a plot of them (Plot.pm), a table,
+# or the variables of a gnuplot script. Nothing where the row's runs or its quantity are not there.
 
 use strict;
 use warnings;
 use Exporter 'import';
-use List::Util qw(min uniq);
+use List::Util qw(first max min uniq);
 use Repro::Controls qw(is_control with_controls);
-use Repro::Measure qw(series values_of);
+use Repro::Measure qw(series training_rewards values_of);
+use Repro::Paper qw(paper_by_alpha paper_curve);
 use Repro::Rows qw(histograms text_columns most_moved rows_of);
 use Repro::Runs qw(select_settings);
 use Repro::Statistics qw(interval);
+use Repro::Styles qw(assign_styles meaning_of);
 use Repro::Table qw(number read_table write_file write_table);
 use Repro::Tradeoff qw(sweeps_of);
-use Repro::Words qw(for_data labels_of with_interval);
+use Repro::Words qw(figure_labels floor for_data grouped labels_of with_interval);
 our @EXPORT_OK = qw(panel_of is_kind);
 
 sub write_numbers {
@@ -28,94 +30,158 @@ sub described {
     return { %$found, words => for_data($found->{words}, $setting->{first}) };
 }
 
-# Numbers of common.gp's styles: offline and the controls have their own.
-sub styles_of {
-    my @settings = @_;
-    my ($next, %own) = (0, offline => [101], control => [ 102 .. 105 ]);
-    return map { shift(@{ $own{ is_control($_->{first}) ? 'control' : $_->{first}{method} } }) // ++$next } @settings;
+sub axis { my @arguments = @_; my $found = described(@arguments); return { label => $found->{words}, %$found{qw(least most)} } }
+
+# A series of a plot, with its numbers in a file.
+sub stored {
+    my ($data, $file, $names, $rows, %series) = @_;
+    write_numbers("$data/$file", $names, @$rows);
+    return { file => $file, rows => $rows, %series };
 }
+
+# What tells each of these settings from the others, and what its colour means.
+sub looks_of { my @settings = @_; my @labels = figure_labels(@settings); return map { [ label => $labels[$_], meaning => meaning_of($settings[$_]{first}) ] } 0 .. $#settings }
+
+sub base_level { my ($level) = @_; return defined $level ? { level => $level, label => 'base model', meaning => 'base' } : () }
 
 sub over_seeds {
     my @counts = uniq sort { $a <=> $b } map { scalar keys %{ $_->{by_seed} } } @_;
-    return $counts[-1] == 1 ? 'One seed.' : 'Mean of ' . join(' or ', @counts) . ' seeds, with its 95 % interval.';
+    return $counts[-1] == 1 ? 'One seed is shown.' : 'Means of ' . join(' or ', @counts) . ' seeds are shown with 95% intervals.';
 }
 
-sub key_rows { my @labels = @_; return (grep { length > 14 } @labels) ? @labels + 1 : int(@labels / 2) + 1 }
+# [x, value] of a run: at its evaluations, or with ROUNDS of its rounds' rewards and at its last evaluation.
+sub points_of {
+    my ($run, $quantity, $along, $rounds) = @_;
+    my ($x, $y) = map { [ series($run, $_) ] } $along, $quantity;
+    my @evaluated = map { [ $x->[$_], $y->[$_] ] } grep { defined $x->[$_] } 0 .. $#$x;
+    return @evaluated unless $rounds;
+    return ((map { [ $_->[0] * $x->[-1] / $run->{rows}[-1]{round}, $_->[1] ] } @$rounds), $evaluated[-1]);
+}
 
-# A quantity against the update, a line per setting that makes any. `paper` has the paper's final value for each selector, or -.
+# A setting's mean over seeds, as a series. With BY_ROUND it follows the training rewards, if every seed has them.
+sub mean_curve {
+    my ($data, $file, $setting, $quantity, $along, $by_round) = @_;
+    my @runs = values %{ $setting->{by_seed} };
+    my @rounds = $by_round ? map { scalar training_rewards($data, $_, $quantity) } @runs : ();
+    @rounds = () if grep { !defined } @rounds;
+    my %at;
+    push @{ $at{ $_->[0] } }, $_->[1] for map { points_of($runs[$_], $quantity, $along, $rounds[$_]) } 0 .. $#runs;
+    my @rows = map { my $found = interval(@{ $at{$_} }); [ $_, @$found{qw(mean n low high)}, $found->{half} // 0 ] } sort { $a <=> $b } keys %at;
+    return stored($data, $file, [ $along, qw(mean n low high half) ], \@rows, dy => 6, interval => 'band', marks => 'some',
+        block => @rounds ? ($rounds[0][1] // [1])->[0] : 0);
+}
+
+# Where the points of these curves come from, if some follow the training rewards.
+sub source_words {
+    my @series = @_;
+    my $block = max(map { $_->{block} } @series);
+    my @evaluated = map { $_->{label} } grep { !$_->{block} } @series;
+    return "Our reward curves show every round's training samples" . ($block > 1 ? ", averaged over $block rounds," : '') . ' and end with the last evaluation.'
+        . (@evaluated ? ' Evaluations are shown for ' . join(' and ', map { "“$_”" } @evaluated) . '.' : '');
+}
+
+# A straight line between two points is a curve on a logarithmic axis. This adds the steps 1, 2, 4 and so on that it needs.
+sub with_early_steps {
+    my @rows = @_;
+    my @added;
+    for (my $step = 1; $step < $rows[-1][0]; $step *= 2) {
+        my $next = first { $rows[$_][0] >= $step } 0 .. $#rows or next;
+        my ($from, $to) = @rows[ $next - 1, $next ];
+        push @added, [ $step, $from->[1] + ($to->[1] - $from->[1]) * ($step - $from->[0]) / ($to->[0] - $from->[0]) ];
+    }
+    @rows = sort { $a->[0] <=> $b->[0] } @rows, @added;
+    return @rows;
+}
+
+# The row's `paper` has a word for each selector, and may have more: a final value, FIGURE/SETTING of paper/curves.tsv, or -.
+# A curve of the paper ends where ours do, unless hardly anything would be left of it.
+sub paper_series {
+    my ($results, $data, $row, $name, $quantity, %series_of) = @_;
+    my @selectors = split ' ', $row->{runs};
+    my @words = split ' ', $row->{paper};
+    my $reach = max(0, map { $_->{rows}[-1][0] // 0 } values %series_of);
+    my @series;
+    for my $i (grep { $words[$_] ne '-' } 0 .. $#words) {
+        my $ours = $series_of{ $selectors[$i] // '' };
+        my $curve = $words[$i] =~ m{/} ? paper_curve($results->{home}, $row, $quantity, $words[$i])
+            : $ours && defined number($words[$i]) ? { label => 'paper: final value', rows => [ [ $ours->{rows}[-1][0], $words[$i] ] ], mark => 4 } : next;
+        my @rows = @{ $curve->{rows} };
+        @rows = grep { $_->[0] <= $reach } @rows if @rows == 1 || $reach > $rows[-1][0] / 20;
+        push @series, stored($data, "$name.paper" . ($i + 1) . '.dat', [qw(step value)], \@rows, %$curve{qw(label mark)}, meaning => 'paper', marks => 'some',
+            end => $curve->{rows}[-1][0], no_line => @rows == 1, counterpart => $curve->{mark} ? undef : $ours) if @rows;
+        next unless @rows > 1 && $rows[-1][0] > $reach;
+        write_numbers("$data/" . ($series[-1]{line_file} = "$name.paper" . ($i + 1) . '.line.dat'), [qw(step value)], with_early_steps(@rows));
+    }
+    return @series;
+}
+
+sub paper_words {
+    my @series = @_;
+    my ($curve) = grep { !$_->{no_line} } @series or return;
+    return "The paper's curves, in grey, appear to be smoothed, so they rise later than its raw rewards would."
+        . ($curve->{end} > $curve->{rows}[-1][0] ? ' They go on to step ' . grouped($curve->{end}) . '.' : '');
+}
+
+# A quantity against the update, or against a second one such as the round: a line per setting that makes updates.
 sub curves {
     my ($results, $data, $row, $name, @all) = @_;
     my @settings = grep { $_->{first}{method} ne 'best_of_n' } @all or return;
-    my @files;
-    for my $setting (@settings) {
-        my %at;
-        for my $run (values %{ $setting->{by_seed} }) {
-            my @updates = series($run, 'update');
-            my @values = series($run, $row->{quantity});
-            push @{ $at{ $updates[$_] } }, $values[$_] for grep { defined $updates[$_] } 0 .. $#updates;
-        }
-        push @files, "$name." . (@files + 1) . '.dat';
-        write_numbers("$data/$files[-1]", [qw(update mean n low high half)], map { my $found = interval(@{ $at{$_} }); [ $_, @$found{qw(mean n low high)}, $found->{half} // 0 ] } sort { $a <=> $b } keys %at);
-    }
-    my %paper;
-    @paper{ split ' ', $row->{runs} } = split ' ', $row->{paper};
-    my @marks = map { number($paper{ $row->{selector_of}{$_} }) // 'nan' } @settings;
-    my ($quantity, @labels) = (described($results, $row->{quantity}, $settings[0]), labels_of(@settings));
-    my $base = interval(values_of('base', $row->{quantity}, $settings[0]))->{mean};
-    my @told = @marks;
-    pop @told while @told > 1 && $told[-1] eq 'nan'; # of the controls that were added
-    my $squares = $row->{paper} ? " Squares: the paper's final values, " . (uniq(@told) > 1 ? "in the legend's order @{[ join ', ', map { s/nan/none/r } @told ]}." : "all $told[0].") : '';
-    return { script => 'bands.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . $squares,
-        set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@settings)), xlabel => 'update', ylabel => $quantity->{words},
-            low => $quantity->{least}, high => $quantity->{most}, base => $base || '', finals => $row->{paper} ? "@marks" : '', paper => '' } };
-}
-
-# [alpha, value] of the paper's, by "CLAIM: QUANTITY" of paper/values.tsv.
-sub paper_by_alpha {
-    my ($results, $row) = @_;
-    my %of = map { $_->{setting} => number($_->{value}) } grep { "$_->{claim}: $_->{quantity}" eq $row->{paper} } read_table("$results->{home}/paper/values.tsv");
-    my $from = $row->{value} eq 'gain' ? $of{base} // 0 : 0;
-    return map { /\Aalpha=(.*)/ && defined $of{$_} ? [ $1, $of{$_} - $from ] : () } sort keys %of;
+    my ($quantity, $along) = (split(' ', $row->{quantity}), 'update');
+    my @looks = looks_of(@settings);
+    my @ours = map { +{ %{ mean_curve($data, "$name." . ($_ + 1) . '.dat', $settings[$_], $quantity, $along, $row->{kind} eq 'rounds') }, @{ $looks[$_] } } } 0 .. $#settings;
+    my @paper = paper_series($results, $data, $row, $name, $quantity, map { $row->{selector_of}{ $settings[$_] } || "control $_" => $ours[$_] } 0 .. $#settings);
+    my ($reach, $paper_reach) = map { max(0, map { $_->{rows}[-1][0] // 0 } @$_) } \@ours, \@paper;
+    my $base = interval(values_of('base', $quantity, $settings[0]))->{mean};
+    return { method => join(' ', over_seeds(@settings), (grep { $_->{block} } @ours) ? source_words(@ours) : (),
+            paper_words(@paper)),
+        plot => { x => { label => $along, least => '', most => '', whole => 1, knee => $paper_reach > 2 * $reach ? 1 : undef },
+            y => axis($results, $quantity, $settings[0]), series => [ base_level($base || undef), @ours, @paper ] } };
 }
 
 # A value against alpha, over the settings of one group. Their controls get no line, since they may skip most alphas.
 sub alpha {
     my ($results, $data, $row, $name, @settings) = @_;
     my $value = $row->{value} || 'end';
-    my @paper = paper_by_alpha($results, $row);
-    my %points;
-    my $rewarded = grep { !is_control($_->{first}) } @settings;
+    my (@points, @controls);
+    my $rewarded = first { !is_control($_->{first}) } @settings;
     for my $setting (sort { $a->{alpha} <=> $b->{alpha} } @settings) {
         my $found = interval(values_of($value, $row->{quantity}, $setting));
-        push @{ $points{ $rewarded && is_control($setting->{first}) ? "$name.no-reward.dat" : "$name.dat" } }, [ $setting->{alpha}, $found->{mean}, $found->{half} // 0 ];
+        push @{ $rewarded && is_control($setting->{first}) ? \@controls : \@points }, [ $setting->{alpha}, $found->{mean}, $found->{half} // 0 ];
     }
-    my @files = sort keys %points;
-    write_numbers("$data/$_", [qw(alpha mean half)], @{ $points{$_} }) for @files;
-    write_numbers("$data/$name.paper.dat", [qw(alpha value)], @paper) if @paper;
-    my $quantity = described($results, $row->{quantity}, $settings[0]);
-    my $base = $value eq 'gain' ? 0 : interval(values_of('base', $row->{quantity}, $settings[0]))->{mean} || '';
-    return { script => 'compression/alpha.gp', key_rows => 2 + @files, method => over_seeds(@settings),
-        set => { files => "@files", labels => [ 'here', 'no reward' ], ylabel => ($value eq 'gain' ? 'gain in ' : '') . $quantity->{words}, level => '', level_label => '', base => $base,
-            joined => 1, least => $value eq 'gain' ? '' : $quantity->{least}, paper => @paper ? "$name.paper.dat" : '' } };
+    my @paper = paper_by_alpha($results->{home}, $row->{paper}, $value eq 'gain');
+    my @bars = (dy => 3, interval => 'bars', marks => 'all');
+    my $y = axis($results, $row->{quantity}, $settings[0]);
+    $y = { label => ($value eq 'gain' ? 'gain in ' : 'ratio to the base model in ') . $y->{label}, least => '', most => '' } if $value =~ /\A(?:gain|relative)\z/;
+    my $base = { gain => 0, relative => 1 }->{$value} // (interval(values_of('base', $row->{quantity}, $settings[0]))->{mean} || undef);
+    my @values = grep { defined } $base, map { $_->[1] } @points, @controls, @paper;
+    $y->{log} = @values && min(@values) > 0 && max(@values) > 30 * min(@values);
+    my @alphas = grep { $_ > 0 } map { $_->[0] } @points;
+    my $knee = @alphas && $alphas[-1] > 1 && $alphas[-1] > 20 * $alphas[0] ? 10**floor(log($alphas[0]) / log(10) + 1e-9) : undef;
+    return { method => over_seeds(@settings), sheets_first => 1, plot => { x => { label => 'α', least => '', most => '', knee => $knee }, y => $y, series => [ base_level($base),
+        stored($data, "$name.dat", [qw(alpha mean half)], \@points, @bars, label => 'here', meaning => meaning_of(($rewarded // $settings[0])->{first}, 1)),
+        @controls ? stored($data, "$name.no-reward.dat", [qw(alpha mean half)], \@controls, @bars, label => 'no reward', meaning => 'control', no_line => 1) : (),
+        @paper ? stored($data, "$name.paper.dat", [qw(alpha value)], \@paper, label => 'paper', meaning => 'paper', marks => 'all', mark => 7) : () ] } };
+}
+
+sub plot_of_pair {
+    my ($results, $row, $setting, @series) = @_;
+    my ($y, $x) = map { axis($results, $_, $setting) } split ' ', $row->{quantity};
+    return { x => $x, y => $y, series => \@series };
 }
 
 # The first quantity against the second, a line per run.
 sub pairs {
     my ($results, $data, $row, $name, @settings) = @_;
     my ($y, $x) = split ' ', $row->{quantity};
-    my (@files, @kinds);
-    for my $kind (1 .. @settings) {
-        for my $run (sort { $a->{seed} <=> $b->{seed} } values %{ $settings[ $kind - 1 ]{by_seed} }) {
+    my @looks = looks_of(@settings);
+    my @series;
+    for my $s (0 .. $#settings) {
+        for my $run (sort { $a->{seed} <=> $b->{seed} } values %{ $settings[$s]{by_seed} }) {
             my ($across, $up) = map { [ series($run, $_) ] } $x, $y;
-            push @files, "$name." . (@files + 1) . '.dat';
-            push @kinds, $kind;
-            write_numbers("$data/$files[-1]", [ $x, $y ], map { [ $across->[$_], $up->[$_] ] } 0 .. $#$up);
+            push @series, stored($data, "$name." . (@series + 1) . '.dat', [ $x, $y ], [ map { [ $across->[$_], $up->[$_] ] } 0 .. $#$up ], @{ $looks[$s] }, marks => 'end', thin => 0.6);
         }
     }
-    my @labels = labels_of(@settings);
-    return { script => 'pairs.gp', key_rows => key_rows(@labels), method => 'A line per run, a large mark at its end.',
-        set => { files => "@files", settings => "@kinds", labels => \@labels, styles => join(' ', styles_of(@settings)), xcolumn => '1 ' x @files,
-            ycolumn => '2 ' x @files, xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
+    return { method => 'Each run has a line, with a large mark at its end.', plot => plot_of_pair($results, $row, $settings[0], @series) };
 }
 
 # Each evaluation of these is a result that one could have stopped at.
@@ -131,18 +197,18 @@ sub mean_point {
 sub frontier {
     my ($results, $data, $row, $name, @settings) = @_;
     my ($y, $x) = split ' ', $row->{quantity};
-    my @files = map { "$name.$_.dat" } 1 .. @settings;
+    my @looks = looks_of(@settings);
+    my @series;
     for my $s (0 .. $#settings) {
         my @runs = values %{ $settings[$s]{by_seed} };
         my ($across, $up) = map { my $quantity = $_; [ map { [ series($_, $quantity) ] } @runs ] } $x, $y;
         my @shown = ((can_stop($settings[$s]{first}) ? 0 .. min(map { $#$_ } @$up) - 1 : ()), -1);
         my $point = sub { my ($i) = @_; [ mean_point(map { [ map { $_->[$i] } @$_ ] } $across, $up) ] };
-        write_numbers("$data/$files[$s]", [ $x, $y, "half_$x", "half_$y" ], map { $point->($_) } @shown);
+        push @series, stored($data, "$name." . ($s + 1) . '.dat', [ $x, $y, "half_$x", "half_$y" ], [ map { $point->($_) } @shown ], @{ $looks[$s] },
+            dx => 3, dy => 4, interval => 'end', marks => 'end', thin => 1, no_line => @shown == 1);
     }
-    my @labels = labels_of(@settings);
-    return { script => 'frontier.gp', key_rows => key_rows(@labels), method => over_seeds(@settings) . ' Lines begin at the base model, and have a small mark at each evaluation.',
-        set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@settings)),
-            xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
+    return { method => over_seeds(@settings) . ' Lines begin at the base model, and have a small mark at each evaluation.',
+        plot => plot_of_pair($results, $row, $settings[0], @series) };
 }
 
 # The first quantity against the second at the end, as means over seeds: a line through the settings that differ in α alone.
@@ -150,19 +216,17 @@ sub tradeoff {
     my ($results, $data, $row, $name, @settings) = @_;
     my ($y, $x) = split ' ', $row->{quantity};
     my @sweeps = sweeps_of(@settings);
-    my @files = map { "$name.$_.dat" } 1 .. @sweeps;
+    my @labels = map { join(', ', grep { !/\Aα = / } split /, /) || 'fine-tuned' } figure_labels(map { $_->[0] } @sweeps);
     my $point = sub { my ($value, $setting) = @_; mean_point(map { [ values_of($value, $_, $setting) ] } $x, $y) };
-    for my $s (0 .. $#sweeps) {
-        write_numbers("$data/$files[$s]", [ $x, $y, "half_$x", "half_$y", 'alpha' ], [ $point->('base', $sweeps[$s][0]), undef ],
-            map { [ $point->('end', $_), $_->{alpha} ] } @{ $sweeps[$s] });
-    }
-    my @firsts = map { $_->[0] } @sweeps;
-    my @labels = map { join(', ', grep { !/\Aα = / } split /, /) || 'fine-tuned' } labels_of(@firsts);
+    my @series = map {
+        stored($data, "$name." . ($_ + 1) . '.dat', [ $x, $y, "half_$x", "half_$y", 'alpha' ],
+            [ [ $point->('base', $sweeps[$_][0]), undef ], map { [ $point->('end', $_), $_->{alpha} ] } @{ $sweeps[$_] } ],
+            label => $labels[$_], meaning => meaning_of($sweeps[$_][0]{first}, 1), dx => 3, dy => 4, interval => 'bars', marks => 'all')
+    } 0 .. $#sweeps;
+    push @series, stored($data, "$name.base.dat", [ $x, $y ], [ [ @{ $series[0]{rows}[0] }[ 0, 1 ] ] ], label => 'base model', meaning => 'base', no_line => 1, marks => 'end');
     my @alphas = uniq map { join ', ', map { $_->{alpha} } @$_ } @sweeps;
-    return { script => 'tradeoff.gp', key_rows => key_rows(@labels, 'base model'),
-        method => over_seeds(@settings) . ' Each line leads from the base model through α = ' . join(' or through ', @alphas) . '.',
-        set => { files => "@files", labels => \@labels, styles => join(' ', styles_of(@firsts)),
-            xlabel => described($results, $x, $settings[0])->{words}, ylabel => described($results, $y, $settings[0])->{words} } };
+    return { method => over_seeds(@settings) . ' Each line leads from the base model through α = ' . join(' or through ', @alphas) . '.',
+        plot => plot_of_pair($results, $row, $settings[0], @series) };
 }
 
 # The quantities at the end, a line per setting. `paper` has the paper's values for each selector, the base model's first.
@@ -213,12 +277,14 @@ sub columns {
     my ($results, $data, $row, $name, @all) = @_;
     my ($sets, @settings) = sets_of_rows($data, @all) or return;
     my @columns = most_moved(24, @$sets) or return;
-    my @labels = labels_of(@settings);
+    my @looks = map { +{@$_} } looks_of(@settings);
+    my @labels = map { $_->{label} } @looks;
+    assign_styles(@looks);
     write_numbers("$data/$name.$_.dat", [ 'value', 'base model', @labels ], histograms(32, $columns[ $_ - 1 ], @$sets)) for 1 .. @columns;
-    return { script => 'columns.gp', whole => 1, key_rows => 0,
+    return { script => 'columns.gp',
         method => 'Final samples of all seeds; each histogram is scaled to its own peak.' . chosen_words(24, $sets->[0]),
         set => { files => join(' ', map { "$name.$_.dat" } 1 .. @columns), names => [ @{ $sets->[0]{names} }[@columns] ], labels => \@labels,
-            styles => join ' ', styles_of(@settings) } };
+            colours => join ' ', map { $_->{style}{colour} } @looks } };
 }
 
 # The three best final samples of the base model and of each setting; of a search, the best three that it has scored.
@@ -245,7 +311,7 @@ sub best {
         : 'Of the final samples of all seeds.') . chosen_words(12, $sets->[0]) };
 }
 
-my %KINDS = (curves => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, tradeoff => \&tradeoff, table => \&table, columns => \&columns, best => \&best);
+my %KINDS = (curves => \&curves, rounds => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, tradeoff => \&tradeoff, table => \&table, columns => \&columns, best => \&best);
 
 sub is_kind { return $KINDS{ $_[0] } || $_[0] eq 'samples' || $_[0] =~ m{\A[a-z/]+\.gp\z} }
 
@@ -253,11 +319,11 @@ sub is_kind { return $KINDS{ $_[0] } || $_[0] eq 'samples' || $_[0] =~ m{\A[a-z/
 sub script {
     my ($data, $row, $name) = @_;
     return unless -f "$data/$row->{quantity}" && read_table("$data/$row->{quantity}");
-    return { name => $name, script => $row->{kind}, whole => 1, key_rows => 0, settings => [], caption => '', method => $row->{caption},
+    return { name => $name, script => $row->{kind}, settings => [], caption => '', method => $row->{caption},
         set => { table => $row->{quantity}, map { split /=/, $_, 2 } split ' ', $row->{value} } };
 }
 
-# { name, script, set, key_rows, caption, method, settings } or, of a table, { table, .. }.
+# { name, caption, method, settings } with { plot }, { table } or { script, set }.
 sub panel_of {
     my ($results, $experiment, $row, $name) = @_;
     return script($experiment->{data}, $row, $name) if $row->{kind} =~ /\.gp\z/;
@@ -266,7 +332,7 @@ sub panel_of {
     my @settings = grep { interval(values_of('end', $quantity, $_))->{n} } uniq map { select_settings($experiment, $_) } split ' ', $row->{runs};
     return if !@settings || $row->{kind} =~ /\A(?:alpha|table)\z/ && @settings < 2;
     @settings = with_controls($experiment, @settings);
-    my %selector_of = ((map { $_ => '' } @settings), map { my $selector = $_; map { $_ => $selector } select_settings($experiment, $_) } split ' ', $row->{runs});
+    my %selector_of = ((map { $_ => '' } @settings), map { my $selector = $_; map { $_ => $selector } select_settings($experiment, $_) } reverse split ' ', $row->{runs});
     my $panel = $kind->($results, $experiment->{data}, { %$row, selector_of => \%selector_of }, $name, @settings) or return;
     return { %$panel, name => $name, caption => $row->{caption}, settings => \@settings };
 }

@@ -1,50 +1,21 @@
 package Repro::Report;
 
-# OUT/report.html, one self-contained file: the verdicts, the figures in the paper's order, and folded below them every check, the further
-# figures and what was run. Text is escaped wherever it enters a tag; only a reference stands for markup made here.
+# OUT/report.html, one self-contained file: a line per claim, then the figures in the paper's order, each with its verdicts beneath it.
+# The checks, the further figures and what was run are folded.
 
 use strict;
 use warnings;
-use Encode ();
 use Exporter 'import';
-use List::Util qw(sum uniq);
-use MIME::Base64 qw(encode_base64);
+use List::Util qw(any first sum uniq);
 use Repro::Controls qw(gains_against_controls);
-use Repro::Figures qw(failures_of);
+use Repro::Findings qw(answers_of findings_of statements_of summary_of);
+use Repro::Html qw(badge folded image legend table tag);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Summary qw(control_sentence has_enough_seeds short_look);
 use Repro::Table qw(content_of names_in number read_table write_file);
-use Repro::Words qw(for_drawn hacking_words has_drawn_data labels_of runs_of verdict_words with_interval);
+use Repro::Tool qw(is_on_path);
+use Repro::Words qw(for_drawn hacking_words has_drawn_data labels_of model_of runs_of verdict_words with_interval);
 our @EXPORT_OK = qw(write_report);
-
-# ---------------------------------------------------------------- markup
-
-sub escape {
-    my ($text) = @_;
-    return $$text if ref $text;
-    $text = Encode::encode('UTF-8', Encode::decode('UTF-8', $text // ''));
-    $text =~ s/(α|τ) = /$1\xc2\xa0=\xc2\xa0/g;
-    return $text =~ s/[\x00-\x08\x0b-\x1f\x7f]/?/gr =~ s/([&<>"])/'&#' . ord($1) . ';'/ger;
-}
-
-sub tag { my ($tag, @content) = @_; return \("<$tag>" . join('', map { escape($_) } @content) . '</' . $tag =~ s/ .*//sr . ">\n") }
-sub folded { my ($summary, @content) = @_; return @content ? tag('details', tag('summary', $summary), @content) : () }
-sub badge { my ($word, $text) = @_; return tag('span class="badge ' . ($word =~ s/\W+/-/gr) . '"', $text // $word) }
-
-# Cells know their column, for narrow screens.
-sub table {
-    my ($class, $head, @rows) = @_;
-    my $line = sub { my ($cells) = @_; tag('tr', map { tag('td data-column="' . escape($head->[$_]) . '"', $cells->[$_]) } 0 .. $#$head) };
-    return tag('div class=scroll', tag("table class=$class", tag('thead', tag('tr', map { tag('th', $_) } @$head)), tag('tbody', map { $line->($_) } @rows)));
-}
-
-sub image {
-    my ($results, $file, $words) = @_;
-    my $bytes = $file !~ /\.\./ && eval { content_of("$results->{out}/figures/$file") } or return;
-    my $source = $file =~ /\.svg\z/ ? 'data:image/svg+xml,' . $bytes =~ s/\s+/ /gr =~ s/([%#"&\x80-\xff])/sprintf '%%%02X', ord $1/ger
-        : 'data:image/png;base64,' . encode_base64($bytes, '');
-    return \('<img loading=lazy alt="' . escape($words) . "\" src=\"$source\">");
-}
 
 # ---------------------------------------------------------------- figures
 
@@ -59,7 +30,7 @@ sub figures_of {
             my %about;
             for (split /\n/, content_of("$results->{out}/figures/$experiment->{name}/$name.about")) {
                 my ($key, @values) = split /\t/;
-                push @{ $about{$key} }, \@values if defined $key && $key =~ /\A(?:title|caption|place|panel|table|sheet)\z/;
+                push @{ $about{$key} }, \@values if defined $key && $key =~ /\A(?:title|caption|place|claims|panel|legend|table|sheet)\z/;
             }
             if (!$about{place}) { # of the draw_* functions
                 next unless $experiment->{own};
@@ -86,24 +57,36 @@ sub figure {
     my ($title, $caption) = map { $figure->{$_}[0][0] // '' } qw(title caption);
     my @panels = map { tag($_->[0] =~ /-panel\.svg\z/ ? 'div class=panel' : 'div class=whole', image($results, $_->[0], $title)) } @{ $figure->{panel} || [] };
     my @sheets = map { tag('div class=sheet', image($results, $_->[0], "samples: $_->[1]"), tag('div', $_->[1])) } @{ $figure->{sheet} || [] };
+    my @plots = @panels ? tag('div class=plots', @panels, legend(@{ $figure->{legend} || [] })) : ();
     return tag("figure id=\"$figure->{experiment}{name}-$figure->{name}\"", tag('h3', $title), (map { numbers_of($figure, $_->[0]) } @{ $figure->{table} || [] }),
-        @panels ? tag('div class=row', @panels) : (), @sheets ? tag('div class=row', @sheets) : (), tag('figcaption', $caption));
+        @plots, @sheets ? tag('div class="row' . (@sheets < 3 && !@panels ? ' few"' : '"'), @sheets) : (), tag('figcaption', $caption));
 }
 
 sub placed { my ($place, @figures) = @_; return grep { $_->{place}[0][0] =~ /\A(?:$place)\z/ } @figures }
 
 # ---------------------------------------------------------------- verdicts
 
-sub verdict_table {
+my %SETTINGS = (stated => "at the paper's settings", changed => 'at changed settings');
+
+sub answer_badge {
+    my ($answer, $experiment) = @_;
+    return $answer eq 'not run' ? tag('span class=small', $answer) : badge($answer, $answer eq 'yes' && $experiment eq 'theory' ? 'consistent' : undef);
+}
+
+sub short_answer {
+    my ($group) = @_;
+    my @words = (join(', ', @{ $group->{models} }) || (), map { "$_->[0]: yes" } grep { $_->[1] eq 'yes' } @{ $group->{parts} });
+    return tag('span class=answer', answer_badge($group->{answer}, $group->{experiments}[0]), @words ? tag('span class=small', join '; ', @words) : ());
+}
+
+sub claims_table {
     my ($results, @verdicts) = @_;
-    my $with_control = sub { my ($text, @which) = @_; tag('div', $text, map { tag('div class=small', $_) } control_sentence($results, @which)) };
-    return table('verdicts', [ 'claim', 'the paper', 'here', 'verdict', 'reward hacking', 'sample quality', 'model and budget' ], map {
-        [ tag("a href=\"#$_->{experiment}-$_->{claim}\"", "$_->{claim} $_->{title}"), $_->{paper}, $with_control->($_->{here}, $_, 'claim'),
-            tag('div', badge($_->{verdict}, verdict_words($_)), has_enough_seeds($_) ? () : tag('div class=small', 'too few seeds'),
-                $_->{changes} ? tag('div class=small', "$_->{changes}; $_->{beside}") : ()),
-            $_->{hacking} eq 'possible' ? badge('possible', hacking_words($_)) : hacking_words($_), $with_control->($_->{drift} || '–', $_, 'drift'),
-            tag('span class=small', "$_->{experiment}: $_->{budget}") ]
-    } @verdicts);
+    my @findings = findings_of($results, @verdicts);
+    my %seen;
+    return table('claims', [ 'claim', @SETTINGS{qw(stated changed)} ], map {
+        my $claim = $_->{claim};
+        [ tag("a href=\"#$_->{experiment}-$claim\"", "$claim $_->{title}"), map { tag('div', map { short_answer($_) } summary_of($claim, $_, @findings)) } qw(stated changed) ]
+    } grep { !$seen{ $_->{claim} }++ } @verdicts);
 }
 
 sub check_cells {
@@ -125,9 +108,39 @@ sub cases_of {
     } @{ $verdict->{cases} };
 }
 
-sub checks_of {
+# One of a verdict's two answers, with its numbers, its control and its statements.
+sub answer_part {
+    my ($results, $verdict, $whole, @findings) = @_;
+    my $case = first { $_->{case} eq $whole->{case} } @{ $verdict->{cases} } or return;
+    my @statements = map { tag('li', "$_->{statement}: ", tag('strong', $_->{answer}), $_->{open} ? "($_->{open})" : ()) } statements_of($whole, @findings);
+    my @notes = (control_sentence($results, { %$verdict, %$case }, 'claim'), has_enough_seeds($case) ? () : 'There are too few seeds.',
+        $case->{hacking} eq 'possible' ? 'The judge rejects the samples: reward hacking is possible.' : (), $case->{collapse} ? "There is $case->{collapse}." : ());
+    return tag('div', answer_badge(@$whole{qw(answer experiment)}), $whole->{changes} ? "with $whole->{changes}" : $SETTINGS{stated}, $whole->{here} ? ": $whole->{here}." : (),
+        @statements ? tag('ul', @statements) : (), @notes ? tag('div class=small', "@notes") : ());
+}
+
+sub verdict_part {
     my ($results, $verdict) = @_;
-    return tag("div id=\"$verdict->{experiment}-$verdict->{claim}\"", tag('h3', "$verdict->{claim}: $verdict->{title} ($verdict->{model})"), cases_of($results, $verdict));
+    my @findings = findings_of($results, $verdict);
+    my @about = ([ 'the paper', $verdict->{paper} ], [ 'verdict of the best case', verdict_words($verdict) . ($verdict->{changes} ? "; $verdict->{beside}" : '') ],
+        [ 'reward hacking', hacking_words($verdict) ], [ 'sample quality', join '. ', $verdict->{drift} || '–', control_sentence($results, $verdict, 'drift') ],
+        [ 'model and budget', "$verdict->{experiment}: $verdict->{budget}" ]);
+    return tag("div class=verdict id=\"$verdict->{experiment}-$verdict->{claim}\"", tag('h4', "$verdict->{claim} $verdict->{title} ($findings[0]{model})"),
+        (map { answer_part($results, $verdict, $_, @findings) } map { answers_of($verdict->{claim}, $_, @findings) } qw(stated changed)),
+        folded('Details and checks', tag('dl', map { (tag('dt', $_->[0]), tag('dd', $_->[1])) } @about), cases_of($results, $verdict)));
+}
+
+# Each verdict follows the first figure of its experiment that names its claim. The others follow the last figure.
+sub figures_with_verdicts {
+    my ($results, $figures, @verdicts) = @_;
+    my (@parts, %is_placed);
+    my $block = sub { my @left = grep { !$is_placed{$_}++ } @_; @left ? tag('div class=verdicts', map { verdict_part($results, $_) } @left) : () };
+    for my $figure (@$figures) {
+        my %named = map { $_ => 1 } split ' ', $figure->{claims}[0][0] // '';
+        push @parts, figure($results, $figure), $block->(grep { $named{ $_->{claim} } && $_->{experiment} eq $figure->{experiment}{name} } @verdicts);
+    }
+    my @others = $block->(@verdicts);
+    return (@parts, @others && @parts ? tag('h3', 'Further verdicts') : (), @others);
 }
 
 # What the user has asked of an experiment, by experiment.claims or a table of checks, and the verdicts on the paper do not show.
@@ -162,13 +175,15 @@ sub paper_part {
     my @missing = map { $_->{title} } grep { !$judged{ $_->{id} } } @{ $results->{claims} };
     my $drawn = has_drawn_data(map { $_->{first} } map { @{ $_->{settings} } } @{ $results->{experiments} });
     my @variate = map { $_->{name} } grep { grep { !uses_paper_loss($_) } @{ $_->{settings} } } grep { !$_->{own} } @{ $results->{experiments} };
-    return (tag('p', 'Does ', tag('a href="https://arxiv.org/abs/2502.06061"', 'ORW-CFM-W2 (Fan et al., ICLR 2025)'), ' hold? These verdicts are of the runs in this folder, ',
-            "by the paper's loss. Numbers are means over seeds with 95 % intervals; fewer than three seeds decide nothing."),
-        @shown ? verdict_table($results, @shown) : (),
-        tag('p class=small', 'Reward hacking: does a judge that gives no reward fail to confirm the gain? ', @missing ? 'Not run here: ' . join('; ', @missing) . '. ' : '',
-            @variate ? "Runs with the control variate or relabelling (@variate) decide no claim. " : '', $drawn ? 'For real photographs, samples of the public model ddpm-cifar10 stand in. ' : '', 'The published evidence is in results/published.'),
-        (map { figure($results, $_) } grep { !$is_short{ $_->{experiment}{name} } } placed('paper', @figures)),
-        (map { short_look_part($results, $_, @figures) } @$experiments), folded('Every check', map { checks_of($results, $_) } @verdicts));
+    my @short = grep { $is_short{ $_->{experiment} } } @verdicts;
+    return (tag('p', 'Does ', tag('a href="https://arxiv.org/abs/2502.06061"', 'ORW-CFM-W2 (Fan et al., ICLR 2025)'), ' hold for the runs in this folder?'),
+        @shown ? claims_table($results, @shown) : (), @missing ? tag('p class=small', 'Not run here: ' . join('; ', @missing) . '.') : (),
+        figures_with_verdicts($results, [ grep { !$is_short{ $_->{experiment}{name} } } placed('paper', @figures) ], @shown),
+        (map { short_look_part($results, $_, @figures) } @$experiments),
+        tag('p class=small', "Verdicts are of the paper's loss. Numbers are means over seeds with 95% intervals; fewer than three seeds decide nothing. ",
+            @variate ? "Runs with the control variate or relabelling (@variate) decide no claim. " : '',
+            $drawn ? 'For real photographs, samples of the public model ddpm-cifar10 stand in. ' : '', 'The published evidence is in results/published.'),
+        folded('Checks with too few seeds', map { verdict_part($results, $_) } @short));
 }
 
 # ---------------------------------------------------------------- experiments
@@ -196,12 +211,36 @@ sub control_part {
             'That part comes from training the model on its own samples.') : ());
 }
 
+# The names of an experiment's model and reward, if `orw tune` has made it; else nothing. Files go by their own names, without their folders.
+sub tuned_words {
+    my ($results, $experiment) = @_;
+    my ($setting) = @{ $experiment->{settings} };
+    return unless $experiment->{name} eq 'tune' && $setting && -f "$results->{out}/tune.conf";
+    my $config = $setting->{first}{config};
+    my $last = sub { $_[0] =~ s{/+\z}{}r =~ s{\A\w+:|.*/}{}gr };
+    my $model = ($config->{'base.init'} // '') =~ /\A(?:|none)\z/ ? 'A model of ' . $last->($config->{'data.set'} // 'your data') : model_of($setting);
+    my $reward = ($config->{reward} // '') =~ s{(?<=[\w:])(?<!\d)/\S*/|(?<=:)[^\s:]*/}{}gr =~ s/\b(?:python|command|plugin)://gr;
+    my $text = $reward =~ /\bclip\b/ && $config->{'reward.text'};
+    return "$model, tuned " . ($reward =~ s/\A-1 *\* *(?!.* \+ )// ? 'to minimise' : 'for') . " $reward" . ($text ? " of “$text”" : '');
+}
+
+sub text_of { my ($path) = @_; return eval { substr content_of($path), 0, 1 << 16 } // '' }
+
+# The lines that `orw tune` has printed last: a name in 15 columns, or blanks where a line goes on.
+sub tune_summary {
+    my ($results) = @_;
+    my @lines = map { [ unpack 'A15 A*', $_ ] } grep { /\S/ } split /\n/, text_of("$results->{out}/tune/summary.txt") or return;
+    return tag('dl class=summary', map { ($_->[0] eq '' ? () : tag('dt', $_->[0]), tag('dd', $_->[1])) } @lines);
+}
+
 # An experiment that tests no claim of the paper: its page, its own claims, its figures.
 sub own_part {
     my ($results, $experiment, @figures) = @_;
-    my $page = eval { substr content_of("$results->{out}/$experiment->{name}/page.md"), 0, 1 << 16 } // '';
+    my $page = text_of("$results->{out}/$experiment->{name}/page.md");
     my $title = $page =~ s/\A\s*#+ *(.+)// ? $1 : $experiment->{name};
-    return (tag('h2', $title), (map { tag('p', $_) } grep { /\S/ } split /\n\s*\n/, $page), @{ $experiment->{settings} } ? () : tag('p', 'No run is complete.'),
+    my $tuned = tuned_words($results, $experiment);
+    return ($tuned && @{ $results->{experiments} } == 1 ? () : tag('h2', $tuned // $title), $tuned ? tune_summary($results) : (),
+        (map { tag('p', $_) } grep { /\S/ } split /\n\s*\n/, $page), @{ $experiment->{settings} } ? () : tag('p', 'No run is complete.'),
         own_claims($results, $experiment), control_part($experiment), hacking_note($experiment),
         (map { figure($results, $_) } placed('own', @figures)), folded('More figures', map { figure($results, $_) } placed('folded', @figures)));
 }
@@ -222,6 +261,12 @@ sub times_part {
         uniq map { $_->{stage} } @calls) : ();
 }
 
+# Figures.pm leaves NAME.error among the tables.
+sub failures_of {
+    my ($experiment) = @_;
+    return map { content_of("$experiment->{data}/$_") } grep { /\.error\z/ } names_in($experiment->{data});
+}
+
 # What a reader has to know before believing the page.
 sub warnings_part {
     my @experiments = @_;
@@ -236,6 +281,13 @@ sub warnings_part {
         folded('Not read, left out or mixed: ' . @lines, @lines ? tag('ul', map { tag('li', $_) } @lines) : ()));
 }
 
+sub curves_note {
+    my @figures = @_;
+    return if any { $_->{panel} } @figures;
+    return tag('p class=small', 'This report has no curves, since gnuplot was not found. Where it is installed, `orw report` on this folder adds them.') unless is_on_path('gnuplot');
+    return @figures ? () : tag('p', 'Figures were not drawn.');
+}
+
 sub write_report {
     my ($results) = @_;
     my @figures = figures_of($results);
@@ -245,11 +297,11 @@ sub write_report {
     my @own = grep { !$of_paper{ $_->{name} } } @{ $results->{experiments} };
     my @further = map { my @more = placed('own|folded', $of->($_)); @more ? (tag('h2', $_->{name}), map { figure($results, $_) } @more) : () }
         grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
-    my @claimed = map { my @parts = (own_claims($results, $_), control_part($_)); @parts ? (tag('h2', $_->{name}), @parts) : () } grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
-    my $title = %of_paper ? "Reproduction report, profile $results->{profile}" : 'Experiment report';
-    my $body = tag('body', tag('h1', $title), warnings_part(@{ $results->{experiments} }), @figures ? () : tag('p', 'Figures were not drawn.'),
-        %of_paper ? paper_part($results, [ grep { $of_paper{ $_->{name} } } @{ $results->{experiments} } ], @figures) : (),
-        @claimed, (map { own_part($results, $_, $of->($_)) } @own), folded('Further figures', @further),
+    my @of_paper = grep { $of_paper{ $_->{name} } } @{ $results->{experiments} };
+    my @claimed = map { my @parts = (own_claims($results, $_), control_part($_)); @parts ? (tag('h2', $_->{name}), @parts) : () } @of_paper;
+    my $title = %of_paper ? "Reproduction report, profile $results->{profile}" : @own == 1 && tuned_words($results, @own) || 'Experiment report';
+    my $body = tag('body', tag('h1', $title), warnings_part(@{ $results->{experiments} }), curves_note(@figures), @of_paper ? paper_part($results, \@of_paper, @figures) : (),
+        (map { own_part($results, $_, $of->($_)) } @own), folded('Further claims, and gains against the controls', @claimed), folded('Further figures', @further),
         %of_paper ? folded('How verdicts are made', map { tag('p', $_ =~ s/[*`]//gr) } split /\n(?=- )|\n\n/, content_of("$results->{home}/rules.md")) : (),
         folded('What was run', times_part($results), map { provenance_part($_) } @{ $results->{experiments} }));
     return write_file("$results->{out}/report.html", qq(<!DOCTYPE html>\n<html lang="en">\n<head>\n<meta charset="utf-8">\n),

@@ -6,9 +6,8 @@ package Repro::Table;
 
 use strict;
 use warnings;
-use Encode ();
 use Exporter 'import';
-our @EXPORT_OK = qw(content_of cells_of read_table read_with_defaults read_pairs write_file write_table number refuse names_in);
+our @EXPORT_OK = qw(content_of base64_of copy_file make_folder cells_of read_table read_with_defaults read_pairs write_file write_table number refuse names_in);
 
 my $LARGEST = 64 << 20;
 
@@ -26,11 +25,23 @@ sub content_of {
     return scalar(<$file>) // '';
 }
 
+# Without MIME::Base64, which a minimal system's Perl lacks.
+sub base64_of {
+    my ($bytes) = @_;
+    my $text = pack('u', $bytes) =~ s/^.|\n//mgr =~ tr{`!-_}{A-Za-z0-9+/}r;
+    my $padding = -length($bytes) % 3;
+    return substr($text, 0, length($text) - $padding) . '=' x $padding;
+}
+
 sub lines_of {
     my ($path) = @_;
     my $text = content_of($path);
     if ($text =~ /\A(?:\xff\xfe|\xfe\xff)/) {
-        $text = eval { Encode::encode('UTF-8', Encode::decode('UTF-16', $text, Encode::FB_CROAK)) } // refuse($path, 'damaged UTF-16');
+        refuse($path, 'damaged UTF-16') if length($text) % 2;
+        $text = pack 'U*', unpack $text =~ /\A\xff/ ? 'v*' : 'n*', $text;
+        $text =~ s/([\x{d800}-\x{dbff}])([\x{dc00}-\x{dfff}])/chr 0x10000 + (ord($1) - 0xd800 << 10) + ord($2) - 0xdc00/ge;
+        refuse($path, 'damaged UTF-16') if $text =~ /[\x{d800}-\x{dfff}]/;
+        utf8::encode($text);
     }
     refuse($path, 'holds bytes that no text has') if $text =~ /\x00/;
     return split /\r\r?\n|\r|\n/, $text =~ s/\A\xef\xbb\xbf//r;
@@ -107,6 +118,16 @@ sub write_file {
     open my $file, '>:raw', "$path.partial" or refuse($path, "$!, expected to write it");
     print {$file} @content;
     close $file and rename "$path.partial", $path or refuse($path, "$!, expected to write it");
+    return;
+}
+
+sub copy_file { my ($from, $to) = @_; return write_file($to, content_of($from)) }
+
+sub make_folder {
+    my ($path) = @_;
+    return if $path eq '' || -d $path;
+    make_folder($path =~ s{/*[^/]*/*\z}{}r);
+    mkdir $path or -d $path or refuse($path, "$!, expected to make this folder");
     return;
 }
 

@@ -5,8 +5,9 @@ package Repro::Version;
 use strict;
 use warnings;
 use Exporter 'import';
-use Repro::Export qw(call experiments_in);
+use Repro::Export qw(experiments_in);
 use Repro::Table qw(content_of names_in read_table);
+use Repro::Tool qw(exported);
 our @EXPORT_OK = qw(is_current names_current);
 
 # Does the folder's rules.txt name the current version?
@@ -20,7 +21,7 @@ sub is_recent {
     my @files = grep { -f } "$results/results/run.h5", map { "$results/runs/$_/run.h5" } grep { !/\.replaced-/ } names_in("$results/runs");
     my @bases = grep { m{/runs/base[^/]*/run\.h5\z} } @files;
     for my $file (@bases, @files) {
-        my ($done, $said) = call($orw, 'export', '--provenance', $file);
+        my ($done, $said) = exported($orw, '--provenance', $file);
         return 1 if $done && $said =~ /^version\t/m;
         return 0 if $done && (!@bases || $file eq $bases[-1]);
     }

@@ -6,12 +6,12 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(max min uniq);
-use POSIX qw(floor);
 use Repro::Controls qw(is_control);
 use Repro::Rows qw(has_rows);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(alpha_words short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words);
+our @EXPORT_OK = qw(alpha_words figure_labels floor short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words);
 
+sub floor { my ($x) = @_; return int($x) - ($x < int $x) }
 sub decimals { my ($x, $digits) = @_; return $x ? max(0, $digits - 1 - floor(log(abs $x) / log 10 + 1e-9)) : 0 }
 sub fixed { my ($x, $places) = @_; return sprintf('%.*f', $places, $x) =~ s/\A-(?=[0.]*\z)//r =~ s/\A-/−/r }
 
@@ -107,6 +107,13 @@ sub labels_of {
         @keys = @fewer if (@fewer || $alphas && $key =~ /\Aevaluate\./) && uniq(map { $label->($_, @fewer) } @runs) == @runs;
     }
     return map { $label->($_, @keys) } @runs;
+}
+
+# The same, with the methods' names as papers write them.
+sub figure_labels {
+    my @settings = @_;
+    my %name = (orw => 'ORW', raft => 'RAFT', reft => 'ReFT');
+    return map { s/\A(orw|raft|reft)\b/$name{$1}/r } labels_of(@settings);
 }
 
 1;

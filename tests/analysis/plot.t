@@ -1,0 +1,37 @@
+# shellcheck shell=sh
+# plot.t - the plain gnuplot scripts, on a finished run and on one that is still being written.
+. "$ORW_ROOT/tests/tap.sh"
+needs gnuplot
+PATH=$BUILD/bin:$PATH
+plot() { script=$1 && shift && gnuplot -c "$ORW_ROOT/analysis/plot/$script.gp" "$@"; }
+curves() { grep -c '<g id="gnuplot_plot_' "$1"; }
+for script in "$ORW_ROOT"/analysis/plot/*.gp; do report $(($(wc -l < "$script") >= 40)) "${script##*/} is short"; done
+
+# In the fixture, reward = update / 10 + seed; seed 4 has no rounds yet.
+mkdir "it's here" && "$BUILD/tests/cli/test_fixture" "it's here" || { report 1 "the fixture's files"; done_testing; }
+one="it's here/seed1/run.h5" two="it's here/seed2/run.h5" three="it's here/seed3/run.h5"
+run plot column "$one" "$two" "it's here/seed4/run.h5" reward two.svg
+is "$status $(curves two.svg) $(grep -c 'seed[12]<' two.svg)" "0 2 2" "a curve for each run that has begun, under its name"
+like "$(plot column "$one" reward)" '^ *4 [|+].*\*' "the terminal shows the values"
+like "$(plot column "$one" distance)" '0\.25' "a column of the evaluations is found too"
+plot column "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$two" reward many.svg
+is "$(curves many.svg)" 11 "more runs than gnuplot passes on"
+# The mean ends at 4, with half an interval of 2.48.
+run plot band "$one" "$two" "$three" reward band.svg
+is "$status $(curves band.svg) $(grep -c '> *7<' band.svg) $(grep -c '> *8<' band.svg)" "0 2 1 0" "a band reaches as far as the interval"
+fails "no column 'rewards'" "a misspelt column" plot column "$one" rewards band.svg
+is "$(curves band.svg)" 2 "leaves the file as it was"
+fails "missing.h5" "a missing run" plot band missing.h5
+
+orw run "$ORW_ROOT/experiments/finetune/smoke.conf" --out live --set pretrain.updates=2 --set pretrain.warmup=0 --set finetune.rounds=1000000 \
+    --set evaluate.every=1 --set checkpoint.rounds=1 --set sweep.orw=0.3 --set sweep.seeds=1 > live.log 2>&1 &
+job=$! live=live/finetune/runs/orw-alpha0.3-seed1/run.h5
+while [ "$(orw export $live evaluation 2> /dev/null | wc -l)" -lt 3 ] && kill -0 $job 2> /dev/null; do sleep 0.3; done
+kill -STOP $job
+run plot tradeoff $live
+like "$status $out" '^0 ' "a running job is read"
+like "$out" 'A.*\*' "and its reward plotted against its distance"
+like "$(plot column $live round)" '\*' "the first column goes by its name"
+kill -KILL $job
+wait $job 2> /dev/null
+done_testing
