@@ -26,3 +26,4 @@ dependencies:
   - curl
   - numpy
   - pandas
+  - pillow

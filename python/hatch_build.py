@@ -21,8 +21,6 @@ from typing import Any
 from hatchling.builders.hooks.plugin.interface import BuildHookInterface
 
 PACKAGE = "orw_engine"
-# For orw.tune on models: the Hub's client, and the images that a result returns.
-DEPENDENCIES = ["huggingface_hub>=0.20", "pillow>=9"]
 
 
 def make(root: Path, *arguments: str) -> None:
@@ -82,7 +80,7 @@ class EngineHook(BuildHookInterface):
 
     def add_engine(self, contents: Path, build_data: dict[str, Any]) -> None:
         platform = sysconfig.get_platform().replace("-", "_").replace(".", "_")
-        build_data["dependencies"] += DEPENDENCIES
+        build_data["dependencies"].append("huggingface_hub>=0.20")  # only orw.tune needs it
         if os.environ.get("ORW_BUNDLE") == "yes":
             bundler = runpy.run_path(os.path.join(self.root, "packaging/wheel/bundle.py"))
             platform = bundler["bundle"](contents, platform)

@@ -60,6 +60,7 @@ requirements:
     - h5py
     - numpy
     - pandas
+    - pillow
     - python-xxhash
 
 tests:

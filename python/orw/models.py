@@ -121,4 +121,4 @@ def tune_model(model: str | os.PathLike[str] | Pipeline, reward: Callable[..., o
                 reward = f'python:"{inputs / "pickled_reward.py"}"'
         del pickled
         summary = program.run(["tune", model, reward, *options], quiet, **ONE_THREAD)
-        return TuneResult(Path(out), with_arguments(summary))
+    return TuneResult(Path(out), with_arguments(summary))

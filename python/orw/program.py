@@ -57,7 +57,7 @@ def search_path() -> list[str]:
 
 def tune_options(settings: Mapping[str, object], **options: object) -> list[str]:
     """Arguments of orw.tune as options of `orw tune`. None and False give no option."""
-    keys = {"python.interpreter": sys.executable, **settings}
+    keys: dict[str, object] = {"python.interpreter": sys.executable, **settings}
     return [*(f"--{name.replace('_', '-')}" + ("" if value is True else f"={value}")
               for name, value in options.items() if value is not None and value is not False),
             *(f"--set={key}={str(value).lower() if isinstance(value, bool) else value}" for key, value in keys.items())]

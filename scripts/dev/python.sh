@@ -16,6 +16,6 @@ rm -f "$where/installed"
 python3 -m venv "$where" || die "$where: no virtual environment was made, expected python3 with venv (Debian: python3-venv)"
 ORW_ENGINE=no "$where/bin/python" -m pip install --quiet --disable-pip-version-check --no-compile "${root}[tensorboard]" || die "pip failed, see above"
 # Compiles only the modules that are used, which is faster than pip's compiling all.
-"$where/bin/python" -I -c 'from orw import runs; import tensorboard.backend.event_processing.event_multiplexer' || die "$where: the package cannot be imported, see above"
+"$where/bin/python" -I -c 'from orw import runs; import cloudpickle, PIL.Image, tensorboard.backend.event_processing.event_multiplexer' || die "$where: the package cannot be imported, see above"
 echo "$wanted" > "$where/installed"
 echo "the package orw is installed in $where"

@@ -2,7 +2,8 @@
 # wheel.sh FOLDER - in the root of the source tree: writes a manylinux wheel of the programs in $BUILD, which it does not compile.
 # wheel.sh --setup - only installs the tools, into $BUILD/wheel-tools. That needs the network, once.
 set -eu
-tools=$(realpath -m "${BUILD:=build}/wheel-tools")
+BUILD=${BUILD:-build}
+tools=$(realpath -m "$BUILD/wheel-tools")
 wanted='auditwheel>=6.4 hatchling>=1.25 patchelf>=0.17'
 die() {
     echo "wheel.sh: $*" >&2
