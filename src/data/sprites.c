@@ -34,26 +34,31 @@ static int face_at(double u, double v) {
     return 3 * (v <= 1 - (u - (1 - depth)));
 }
 
-/* Each texel is averaged over 4 x 4 points, so that slanted edges are smooth. */
-static void draw_cube(const uint8_t shade[3], float *pixels) {
+/* cubes[ORW_COLOURS, texels, 4]. Each texel is averaged over 4 x 4 points, so that slanted edges are smooth. */
+static void draw_cubes(float *cubes) {
     static const float light[4] = {0, 1.0f, 1.25f, 0.65f};
-    for (int t = 0; t < texels; t++) {
-        float *out = pixels + 4 * t;
+    float of_face[4][ORW_COLOURS][4] = {{{0}}}; /* what one point adds */
+    for (int face = 1; face < 4; face++)
+        for (int k = 0; k < ORW_COLOURS; k++)
+            for (int c = 0; c < 4; c++)
+                of_face[face][k][c] = (c < 3 ? fminf((float)shades[k][c] / 255 * light[face], 1) : 1) / 16;
+    for (int t = 0; t < texels; t++)
         for (int point = 0; point < 16; point++) {
             int face = face_at((t % side + (point % 4 + 0.5) / 4) / side, (t / side + (point / 4 + 0.5) / 4) / side);
-            for (int c = 0; c < 3; c++) out[c] += fminf((float)shade[c] / 255 * light[face], face ? 1 : 0) / 16;
-            out[3] += face ? 1.0f / 16 : 0;
+            for (int k = 0; k < ORW_COLOURS; k++)
+                for (int c = 0; c < 4; c++) cubes[4 * (k * texels + t) + c] += of_face[face][k][c];
         }
-    }
 }
 
 /* ---------------------------------------------------------------- pictures -------------------------------------- */
 
 /* Colours are kept times alpha: what is averaged later must not see the colour of what cannot be seen. */
 static void multiply(const uint8_t *bytes, float *pixels) {
+    float level[256];
+    for (int byte = 0; byte < 256; byte++) level[byte] = (float)byte / 255;
     for (int t = 0; t < texels; t++) {
-        float alpha = (float)bytes[4 * t + 3] / 255;
-        for (int c = 0; c < 3; c++) pixels[4 * t + c] = (float)bytes[4 * t + c] / 255 * alpha;
+        float alpha = level[bytes[4 * t + 3]];
+        for (int c = 0; c < 3; c++) pixels[4 * t + c] = level[bytes[4 * t + c]] * alpha;
         pixels[4 * t + 3] = alpha;
     }
 }
@@ -173,7 +178,7 @@ orw_status orw_sprites_load(const char *directory, orw_sprites **sprites) {
     if (!*sprites) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for sprites", path);
     (*sprites)->cubes = calloc((size_t)ORW_COLOURS * texels * 4, sizeof *(*sprites)->cubes);
     if (!(*sprites)->cubes) ORW_TRY(status, orw_error(ORW_ERR_SYSTEM, "%s: no memory for cubes", path), done);
-    for (int c = 0; c < ORW_COLOURS; c++) draw_cube(shades[c], (*sprites)->cubes + (size_t)c * texels * 4);
+    draw_cubes((*sprites)->cubes);
     ORW_TRY(status, orw_text_read(path, (size_t)most_nouns * longest_line, &text), done);
     status = read_table(&t, text, *sprites);
 done:
