@@ -131,10 +131,12 @@ static orw_status take_item(list *of, int i) {
 }
 
 static orw_status check_key(const orw_config *config, const list *of) {
-    const char *name = of->line.name, *nearest = orw_config_nearest(config, of->key);
-    if (!orw_config_has(config, of->key))
+    const char *name = of->line.name;
+    if (!orw_config_has(config, of->key)) {
+        const char *nearest = orw_config_nearest(config, of->key);
         return orw_error(ORW_ERR_INPUT, "%s: unknown key '%s', the nearest one is '%s'", of->line.origin, name,
                          nearest + (begins_with(nearest, "run.") ? strlen("run.") : 0));
+    }
     if (orw_choice_of("run|sweep|also|variants", name, strcspn(name, ".")) < 0 &&
         !orw_is_choice("experiment.name|experiment.driver|experiment.claims", name))
         return ORW_OK;
