@@ -38,7 +38,7 @@ CFLAGS   += -fsanitize=fuzzer-no-link,float-cast-overflow -fno-sanitize-recover=
 LDFLAGS  += -fsanitize=fuzzer
 endif
 
-ROOMS     := base parallel data tensor model store flow encoder reward method metric space fit reader loop program
+ROOMS     := base parallel data tensor model store flow encoder reward method metric space fit reader search loop program
 KERNELS   := src/tensor/kernels.c
 SOURCES   := $(filter-out $(KERNELS),$(foreach room,$(ROOMS),$(wildcard src/$(room)/*.c src/$(room)/*/*.c)))
 OBJECTS   := $(SOURCES:%.c=$(BUILD)/obj/%.o)

@@ -4,7 +4,7 @@
 # not belong there, such as a script's stray output. Prints what does not hold; exit status 1.
 set -eu
 cd "$(dirname "$(readlink -f "$0")")/../.."
-order='base parallel data tensor model store flow encoder reward method metric space fit reader loop program cli experiments'
+order='base parallel data tensor model store flow encoder reward method metric space fit reader search loop program cli experiments'
 status=0
 
 stray=$(git ls-files | cut -d / -f 1 | sort -u | grep -vxE '\.[a-z-]+|[A-Z]+(\.md|\.cff)?|Makefile|pyproject\.toml|reproduce\.sh|[a-z]+' || true)
@@ -22,7 +22,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \
             "deviation tensor fold model " \
             "columns data dataset data pretrained store resize data tabular data judge metric terms method pool parallel cost fit prompted fit " \
-            "blend model solver flow score_cache reward reward_history reward budget loop", pairs, " ")
+            "blend model solver flow score_cache reward reward_history reward", pairs, " ")
         for (i = 1; pairs[i]; i += 2) module_of[pairs[i]] = pairs[i + 1]
     }
     function header(name) { sub(/^.*\//, "", name); sub(/\.h$/, "", name); return name in module_of ? module_of[name] : name }

@@ -6,8 +6,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/budget.h"
-
 struct orw_best {
     int capacity;
     int64_t rounds; /* that were added: one that failed afterwards is repeated, and must not count twice */
@@ -47,11 +45,11 @@ static int worst_place(const orw_best *best, int condition, int conditions) {
     return worst;
 }
 
-void orw_best_add(orw_finetune_state *state) {
+orw_status orw_best_add(orw_finetune_state *state) {
     orw_best *best = state->best;
     const orw_batch *batch = state->batch;
     const int conditions = state->setup->conditions.count > 0 ? state->setup->conditions.count : 1;
-    if (best->rounds > state->round) return;
+    if (best->rounds > state->round) return ORW_OK;
     for (int i = 0; i < batch->plan.batch; i++) {
         const int place = worst_place(best, (batch->turn + i) % conditions, conditions);
         if (batch->left_out[i] || place >= best->capacity || batch->reward[i] <= best->reward[place]) continue;
@@ -59,10 +57,11 @@ void orw_best_add(orw_finetune_state *state) {
         memcpy(best->x + (size_t)place * batch->D, orw_sample_at(&state->samples, i), batch->D * sizeof(float));
     }
     best->rounds = state->round + 1;
+    return ORW_OK;
 }
 
 void orw_best_give(const orw_finetune_state *state, orw_sample_set *set) {
     if (!state->best) return;
-    set->given = state->best->x;
-    set->given_reward = state->best->reward;
+    set->kept = state->best->x;
+    set->kept_reward = state->best->reward;
 }

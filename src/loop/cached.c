@@ -2,8 +2,8 @@
 #include <math.h>
 #include <string.h>
 
+#include "finetune.h"
 #include "orw/private/score_cache.h"
-#include "search.h"
 
 typedef struct scoring {
     const orw_sample_set *set;

@@ -9,9 +9,9 @@
 #include <string.h>
 
 #include "best.h"
+#include "orw/latent.h"
 #include "orw/local.h"
-#include "screen.h"
-#include "search.h"
+#include "orw/private/context.h"
 
 enum { MOST = 256 }; /* samples that a step is timed on */
 
@@ -228,46 +228,6 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     return ORW_OK;
 }
 
-typedef struct screening {
-    orw_archive archive;
-    int count;
-    float *x;
-    double *predicted;
-} screening;
-
-static orw_status screen(void *context, orw_tape *tape, int count) {
-    const screening *self = context;
-    (void)tape, (void)count;
-    return orw_screen_predict(&self->archive, self->count, self->x, self->predicted);
-}
-
-/* A search's Gaussian process, on noise, half way through the budget. One rank fits it while the others wait. */
-static orw_status add_screening(trial *self) {
-    enum { MOST_SCORED = 400, MOST_CANDIDATES = 1000 };
-    const double candidates =
-        orw_number_of(self->config, "finetune.screen") * orw_config_int(self->config, "finetune.batch");
-    const int scored = (int)fmin(orw_budget_calls(self->config) / 2.0, MOST_SCORED),
-              count = (int)fmin(candidates, MOST_CANDIDATES);
-    const size_t D = self->set.batch->D, numbers = (size_t)(count + scored) * D;
-    if (scored == 0 || orw_number_of(self->config, "finetune.screen") <= 1) return ORW_OK;
-    ORW_LOCAL(orw_free) float *x = calloc(numbers, sizeof *x);
-    ORW_LOCAL(orw_free) double *predicted = calloc((size_t)count, sizeof *predicted);
-    if (!x || !predicted) return orw_error(ORW_ERR_SYSTEM, "no memory for %d candidates", count);
-    orw_stream stream = orw_stream_open(1, ORW_PURPOSE_DRAW, 0, 0);
-    orw_stream_normals(&stream, x, numbers);
-    screening step = {{.size = D, .D = D}, count, x, predicted};
-    orw_unit_cost round = {0};
-    orw_status status = ORW_OK;
-    for (const float *row = x + (size_t)count * D; row < x + numbers && status == ORW_OK; row += D)
-        status = orw_archive_add(&step.archive, row, row, *row);
-    if (status == ORW_OK)
-        status = orw_cost_measure(self->estimator, ORW_FORMAT("screen %d %d %zu", scored, count, D), screen, &step, 1,
-                                  &round);
-    orw_archive_clear(&step.archive);
-    self->estimator->cost->repeated += orw_planned_rounds(self->config) * round.seconds * candidates / count;
-    return status;
-}
-
 static orw_status add_run(trial *self) {
     const orw_config *config = self->config;
     const int rounds = orw_planned_rounds(config), every = orw_evaluation_interval(config);
@@ -276,7 +236,7 @@ static orw_status add_run(trial *self) {
     double bytes;
     ORW_CALL(add_evaluations(self, times, orw_config_bool(config, "evaluate.trajectory") ? ceil(rounds / apart) : 0,
                              &bytes));
-    ORW_CALL(add_screening(self));
+    if (orw_budget_calls(config)) ORW_CALL(orw_search_add_cost(config, orw_network_columns(self->setup->network)));
     return add_rounds(self, bytes);
 }
 

@@ -1,4 +1,5 @@
 /* decides.c - which keys decide how a run ends and how it is judged. Runs that differ in one are not compared. */
+#include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,6 +29,14 @@ double orw_number_of(const orw_config *config, const char *key) {
     const orw_option *ours = orw_finetune_options;
     while (strcmp(ours->key, key) != 0) ours++;
     return strtod(orw_config_option(config, key) == ours ? orw_config_raw(config, key) : ours->preset, NULL);
+}
+
+int orw_planned_rounds(const orw_config *config) {
+    return orw_budget_calls(config) ? orw_search_planned_rounds(config) : orw_config_int(config, "finetune.rounds");
+}
+
+int orw_evaluation_interval(const orw_config *config) {
+    return orw_budget_calls(config) ? INT_MAX : orw_config_int(config, "evaluate.every");
 }
 
 bool orw_skips(const orw_config *config) {

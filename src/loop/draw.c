@@ -21,8 +21,8 @@ typedef struct drawing {
     bool clamp;
 } drawing;
 
-static bool is_given(const orw_sample_set *set, int i) {
-    return set->given && isfinite(set->given_reward[i]);
+static bool is_kept(const orw_sample_set *set, int i) {
+    return set->kept && isfinite(set->kept_reward[i]);
 }
 
 static orw_status draw_piece(void *context, int first, int count) {
@@ -38,14 +38,13 @@ static orw_status draw_piece(void *context, int first, int count) {
     rollout.x = orw_sample_at(set, first);
     rollout.round = round;
     orw_draw_noise(self->seed, set->purpose, round, first, count, batch->D, stream, rollout.x);
-    int given = 0;
-    for (int j = 0; j < count; j++) given += is_given(set, first + j);
-    if (given < count)
+    int kept = 0;
+    for (int j = 0; j < count; j++) kept += is_kept(set, first + j);
+    if (kept < count)
         ORW_CALL(self->sampler->draw(self->sampler, set->policy, set->tape, stream, orw_sample_conditions(set, first),
                                      &rollout, &evaluations));
     for (int i = first; i < first + count; i++)
-        if (is_given(set, i))
-            memcpy(orw_sample_at(set, i), set->given + (size_t)i * batch->D, batch->D * sizeof(float));
+        if (is_kept(set, i)) memcpy(orw_sample_at(set, i), set->kept + (size_t)i * batch->D, batch->D * sizeof(float));
     if (set->steps) orw_rollouts_store(set, &rollout, first);
     if (self->clamp) orw_clamp_samples((size_t)count * batch->D, rollout.x);
     for (int j = 0; j < count; j++) {

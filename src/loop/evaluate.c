@@ -8,7 +8,6 @@
 #include "finetune.h"
 #include "orw/local.h"
 #include "orw/private/context.h"
-#include "search.h"
 
 /* The columns of every experiment; the values are written for orw_evaluate. */
 #define EVALUATION(_)                                                                                                  \
@@ -96,8 +95,8 @@ orw_status orw_evaluation_open(const orw_finetune_setup *setup, orw_pace *pace, 
                                orw_evaluation_clock clock, orw_evaluation *evaluation) {
     *evaluation = (orw_evaluation){.policy = {setup->network, values}, .clock = clock};
     orw_pace_begin(pace, "evaluation after round", (int64_t)clock.round);
-    const int count =
-        clock.round > 0 ? orw_evaluation_count(setup) : orw_config_int(setup->place->config, "evaluate.count");
+    const int count = clock.round > 0 ? orw_search_evaluation_count(setup->place, setup->rewards)
+                                      : orw_config_int(setup->place->config, "evaluate.count");
     ORW_CALL(orw_sample_set_open(setup, pace, tape, count, setup->rewards->count, 0, &evaluation->samples));
     orw_sample_set_begin(&evaluation->samples, &evaluation->policy, ORW_PURPOSE_EVALUATE, (int)clock.round);
     return ORW_OK;

@@ -9,7 +9,7 @@
 #include "orw/local.h"
 #include "orw/private/blend.h"
 #include "orw/private/context.h"
-#include "search.h"
+#include "propose.h"
 
 /* At fresh t and x0 each. */
 static orw_status make_updates(orw_finetune_state *state) {
@@ -24,23 +24,13 @@ static orw_status make_updates(orw_finetune_state *state) {
     return ORW_OK;
 }
 
-static orw_status score_and_learn(orw_finetune_state *state) {
-    ORW_CALL(orw_finetune_score(state)); /* r(x1) */
-    ORW_CALL(orw_finetune_weigh(state)); /* w = F(r) over the global batch */
-    if (state->round == 0) orw_finetune_warn_of_weights(state);
-    if (state->best)
-        orw_best_add(state);
-    else
-        ORW_CALL(make_updates(state));
-    ORW_CALL(orw_finetune_refresh(state)); /* v_old <- v */
-    return orw_finetune_record(state);
-}
-
 static orw_status one_round(orw_finetune_state *state) {
-    ORW_CALL(orw_finetune_draw(state)); /* x1 ~ q_old */
-    ORW_CALL(orw_limit_charge(state, state->batch->plan.batch, score_and_learn));
-    const orw_status status = orw_comm_agree(state->comm, orw_search_check_failures(state));
-    return status == ORW_OK ? orw_limit_plan(state) : orw_finetune_save_on_failure(state, status);
+    ORW_CALL(orw_finetune_draw(state));                                /* x1 ~ q_old */
+    ORW_CALL(orw_finetune_score(state));                               /* r(x1) */
+    ORW_CALL(orw_finetune_weigh(state));                               /* w = F(r) over the global batch */
+    ORW_CALL(state->best ? orw_best_add(state) : make_updates(state)); /* steps on w |v - u|^2 + alpha |v - v_ref|^2 */
+    ORW_CALL(orw_finetune_refresh(state));                             /* v_old <- v */
+    return orw_finetune_record(state);
 }
 
 /* A signal is heeded after work, never before, so that each call gets on. */
@@ -56,18 +46,17 @@ static orw_status evaluate_in_turn(orw_finetune_state *state) {
     if (state->round % every != 0 && state->round != state->rounds) return ORW_OK;
     if (orw_table_get(state->evaluation, -1, "round") == (double)state->round) return ORW_OK;
     const int calls = state->round > 0 ? orw_config_int(state->setup->place->config, "evaluate.count") : 0;
-    ORW_CALL(orw_limit_charge(state, calls, orw_finetune_evaluate));
+    ORW_CALL(orw_limit_charge(state, calls));
+    ORW_CALL(orw_limit_settle(state, orw_finetune_evaluate(state)));
     return state->round < state->rounds ? stop_if_asked(state) : ORW_OK;
 }
 
 /* The last evaluation leaves calls where it draws scored designs, and a budget may be raised by too few for a round and
  * another evaluation. They go to the final policy's best candidates, which it does not learn from. */
 static orw_status spend_rest(orw_finetune_state *state) {
-    orw_search *self = state->search;
-    if (!self) return ORW_OK;
-    self->evaluated = true;
-    for (int before = -1; before < self->archive.count && orw_search_calls_left(state) > 0;) {
-        before = self->archive.count;
+    orw_search_end_evaluations(state->search);
+    for (int before = -1; before != orw_search_calls_left(state->search) && orw_search_calls_left(state->search) > 0;) {
+        before = orw_search_calls_left(state->search);
         ORW_CALL(orw_finetune_draw(state));
         ORW_CALL(orw_finetune_score(state));
     }
@@ -83,7 +72,8 @@ static orw_status loop(orw_finetune_state *state) {
     ORW_CALL(evaluate_in_turn(state));
     orw_progress_begin(&progress, what, (int)state->round, state->rounds);
     while (state->round < state->rounds) {
-        ORW_CALL(one_round(state));
+        ORW_CALL(orw_limit_settle(state, one_round(state)));
+        ORW_CALL(state->search ? orw_proposals_plan(state) : orw_limit_plan(state));
         ORW_CALL(stop_if_asked(state));
         ORW_CALL(evaluate_in_turn(state));
         ORW_CALL(orw_finetune_save(state));
@@ -95,8 +85,9 @@ static orw_status loop(orw_finetune_state *state) {
         orw_progress_update(&progress, (int)state->round, note);
     }
     orw_progress_end(&progress);
+    if (!state->search) return ORW_OK;
     ORW_CALL(spend_rest(state));
-    return orw_comm_agree(state->comm, orw_search_finish(state));
+    return orw_comm_agree(state->comm, orw_search_finish(state->search, state->work.about));
 }
 
 static orw_status run(const orw_finetune_setup *setup) {

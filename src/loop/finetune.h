@@ -2,6 +2,7 @@
 #ifndef ORW_LOOP_FINETUNE_H
 #define ORW_LOOP_FINETUNE_H
 
+#include "orw/private/search.h"
 #include "orw/private/trainer.h"
 #include "samples.h"
 
@@ -57,6 +58,9 @@ orw_status orw_estimate_log_ratio(const orw_sample_set *set, float *reference, d
 /* Is this key of orw_finetune_options other than its preset? Not where a program has a key of its own of that name. */
 bool orw_asks_for(const orw_config *config, const char *key);
 double orw_number_of(const orw_config *config, const char *key); /* likewise its value, or its preset */
+/* finetune.rounds and evaluate.every, or what a search puts in their place. */
+int orw_planned_rounds(const orw_config *config);
+int orw_evaluation_interval(const orw_config *config);
 bool orw_all_finite(const float *x, size_t count);
 bool orw_skips(const orw_config *config);                                       /* finetune.on_nan = skip or worst */
 bool orw_counts_as_worst(const orw_config *config);                             /* finetune.on_nan = worst */
@@ -146,7 +150,6 @@ typedef struct orw_lesson {
 } orw_lesson;
 
 typedef struct orw_minibatch orw_minibatch;
-typedef struct orw_search orw_search;
 typedef struct orw_best orw_best;
 
 typedef struct orw_finetune_state {
@@ -162,15 +165,18 @@ typedef struct orw_finetune_state {
     orw_trainer trainer;      /* holds the values of v */
     orw_optimiser *optimiser; /* the trainer's */
     orw_pace pace;
-    int64_t in_pieces;        /* 0: the run was begun by a version that took whole shards, and keeps its bits */
-    orw_sample_set samples;   /* of the round */
-    orw_batch *batch;         /* theirs */
-    orw_sample_set *at_work;  /* these or an evaluation's, while a checkpoint would have to hold them; else NULL */
-    bool resumes;             /* saved samples have yet to be loaded */
-    orw_minibatch *minibatch; /* NULL: an update takes the whole batch */
-    orw_search *search;       /* NULL: there is no budget of reward calls */
-    orw_best *best;           /* NULL: the run trains */
-    orw_batch *pairs;         /* of samples and prompts (relabel.c), or NULL */
+    int64_t in_pieces;         /* 0: the run was begun by a version that took whole shards, and keeps its bits */
+    orw_sample_set samples;    /* of the round */
+    orw_batch *batch;          /* theirs */
+    orw_sample_set *at_work;   /* these or an evaluation's, while a checkpoint would have to hold them; else NULL */
+    bool resumes;              /* saved samples have yet to be loaded */
+    orw_minibatch *minibatch;  /* NULL: an update takes the whole batch */
+    orw_search *search;        /* NULL: there is no budget of reward calls */
+    orw_sample_set candidates; /* for the search */
+    orw_pace candidates_pace;  /* which writes no checkpoint */
+    long charged;              /* to finetune.call_limit, by the step under way */
+    orw_best *best;            /* NULL: the run trains */
+    orw_batch *pairs;          /* of samples and prompts (relabel.c), or NULL */
     orw_tape *side;
     int rounds, updates_per_round;
     int64_t round, evaluations; /* rounds made; evaluations of v to draw and to weigh, summed over samples */

@@ -70,16 +70,24 @@ orw_status orw_limit_start(orw_finetune_state *state) {
     return state->round > 0 && state->sums.updates == 0 ? orw_limit_plan(state) : ORW_OK;
 }
 
-/* A step that a signal stops keeps its scores, and is charged when it resumes. One whose reward fails is charged for
- * the samples that the reward got. */
-orw_status orw_limit_charge(orw_finetune_state *state, int calls, orw_status (*step)(orw_finetune_state *)) {
+orw_status orw_limit_charge(orw_finetune_state *state, int calls) {
     long before;
-    if (!limit_of(state)) return step(state);
+    if (!limit_of(state)) return ORW_OK;
     ORW_CALL(read_count(state, &before));
     ORW_CALL(write_count(state, before + calls));
-    const orw_status status = step(state);
-    const int refund = status == ORW_STOPPED ? calls : MIN(calls, state->pace.unsent);
-    if (refund > 0) ORW_CALL(write_count(state, before + calls - refund));
+    state->charged = calls;
+    return ORW_OK;
+}
+
+/* A step that a signal stops keeps its scores, and is charged when it resumes. One whose reward fails is charged for
+ * the samples that the reward got. */
+orw_status orw_limit_settle(orw_finetune_state *state, orw_status status) {
+    const long refund = status == ORW_STOPPED ? state->charged : MIN(state->charged, state->pace.unsent);
+    long calls;
+    state->charged = 0;
+    if (refund == 0) return status;
+    ORW_CALL(read_count(state, &calls));
+    ORW_CALL(write_count(state, calls - refund));
     return status;
 }
 

@@ -4,9 +4,10 @@
 
 #include "finetune.h"
 
-orw_status orw_limit_start(orw_finetune_state *state); /* when the checkpoint is loaded, or there is none */
-/* Runs a step that scores `calls` samples. */
-orw_status orw_limit_charge(orw_finetune_state *state, int calls, orw_status (*step)(orw_finetune_state *));
+orw_status orw_limit_start(orw_finetune_state *state);             /* when the checkpoint is loaded, or there is none */
+orw_status orw_limit_charge(orw_finetune_state *state, int calls); /* before so many samples are scored */
+/* After the round or evaluation that has ended with `status`, which it returns. */
+orw_status orw_limit_settle(orw_finetune_state *state, orw_status status);
 /* After a round, before its evaluation: makes it the last one if another would exceed the limit. */
 orw_status orw_limit_plan(orw_finetune_state *state);
 

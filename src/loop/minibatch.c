@@ -8,11 +8,10 @@
 
 #include "adapt.h"
 #include "best.h"
-#include "search.h"
 
 struct orw_minibatch {
     int count, per_shard;
-    double replay; /* finetune.replay; above 0 the pool is the archive */
+    bool replays;  /* the search chooses, among all that it has scored */
     int *chosen;   /* [count], entries of the pool */
     float *factor; /* [count] */
     /* One shard's lesson. */
@@ -80,7 +79,7 @@ orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method
     const int count = size_asked(config);
     ORW_CALL(orw_adapt_check(config, method)); /* programs check all of the loop's keys by this function */
     ORW_CALL(orw_best_check(config, method));
-    ORW_CALL(orw_budget_check(config, method));
+    ORW_CALL(orw_search_check(config, method));
     if (count) ORW_CALL(check(method, plan, count, orw_asks_for(config, "finetune.replay")));
     return orw_asks_for(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;
 }
@@ -95,7 +94,7 @@ orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch *
     if (made)
         *made = (orw_minibatch){.count = count,
                                 .per_shard = (int)part,
-                                .replay = orw_number_of(state->setup->place->config, "finetune.replay"),
+                                .replays = orw_number_of(state->setup->place->config, "finetune.replay") > 0,
                                 .chosen = calloc((size_t)count, sizeof(int)),
                                 .factor = calloc((size_t)count, sizeof(float)),
                                 .sample = calloc(part, sizeof(int)),
@@ -135,13 +134,8 @@ static const orw_batch *pool_of(const orw_finetune_state *state) {
 void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state) {
     const orw_batch *pool = pool_of(state);
     orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)state->optimiser->step, 0);
-    if (minibatch->replay > 0) {
-        const orw_archive *archive = &state->search->archive;
-        const double offset = orw_stream_uniform(&stream);
-        if (state->search->control)
-            orw_archive_draw_uniform(archive, offset, minibatch->count, minibatch->chosen);
-        else
-            orw_archive_draw(archive, minibatch->replay, offset, minibatch->count, minibatch->chosen);
+    if (minibatch->replays) {
+        orw_search_replay(state->search, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen);
         for (int k = 0; k < minibatch->count; k++)
             minibatch->factor[k] = (float)pool->plan.batch / (float)minibatch->count;
         return;
@@ -155,12 +149,12 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
 }
 
 /* The weights decided the draw, so all that were drawn count alike. */
-static void copy_from_archive(orw_minibatch *minibatch, const orw_archive *archive, int first) {
-    const size_t D = archive->D;
+static void copy_from_search(orw_minibatch *minibatch, const orw_finetune_state *state, int first) {
+    const size_t D = state->batch->D;
     for (int k = 0; k < minibatch->per_shard; k++) {
         minibatch->sample[k] = minibatch->chosen[first + k];
         minibatch->weight[k] = minibatch->factor[first + k];
-        memcpy(minibatch->x1 + (size_t)k * D, archive->x + (size_t)minibatch->sample[k] * D, D * sizeof(float));
+        memcpy(minibatch->x1 + (size_t)k * D, orw_search_x(state->search, minibatch->sample[k]), D * sizeof(float));
     }
 }
 
@@ -184,8 +178,8 @@ static void copy_from_round(orw_minibatch *minibatch, const orw_finetune_state *
 
 orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_state *state, int shard) {
     const int first = shard * minibatch->per_shard;
-    if (minibatch->replay > 0)
-        copy_from_archive(minibatch, &state->search->archive, first);
+    if (minibatch->replays)
+        copy_from_search(minibatch, state, first);
     else
         copy_from_round(minibatch, state, first);
     return (orw_lesson){.count = minibatch->per_shard,

@@ -4,7 +4,7 @@
 
 #include "adapt.h"
 #include "best.h"
-#include "search.h"
+#include "propose.h"
 #include "tables.h"
 
 /* Shrinking samples with a rising reward: a solver with too few steps, or a reward that is fooled. Said once. */
@@ -76,7 +76,6 @@ orw_status orw_finetune_record(orw_finetune_state *state) {
     ORW_CALL(orw_table_append(state->timing, row));
     ORW_CALL(orw_work_write(&state->work));
     state->round++;
-    orw_search_plan(state);
     ORW_CALL(keep_policy(state)); /* before an evaluation, which may fail: the round is not made again */
     orw_finetune_clock(state, ORW_PHASE_WRITE);
     return ORW_OK;
@@ -93,7 +92,7 @@ static orw_status evaluate_policy(orw_finetune_state *state) {
     if (status == ORW_OK) status = orw_finetune_resume_samples(state, &evaluation.samples);
     if (status == ORW_OK)
         status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);
-    if (status == ORW_OK) status = orw_search_add(state, &evaluation.samples);
+    if (status == ORW_OK && state->search) status = orw_proposals_observe(state, &evaluation.samples);
     status = orw_comm_agree(state->comm, status);
     if (status != ORW_OK) status = orw_finetune_save_on_failure(state, status); /* the round itself is done */
     state->at_work = NULL;

@@ -3,7 +3,8 @@
 
 #include "adapt.h"
 #include "baseline.h"
-#include "search.h"
+#include "limit.h"
+#include "propose.h"
 
 /* Where a batch holds the conditions no whole number of times, every round goes on where the last one ended. */
 static orw_status turn_conditions(orw_finetune_state *state) {
@@ -26,7 +27,7 @@ static orw_status with_cache(orw_finetune_state *state, orw_cache_entry entry,
 }
 
 static orw_status draw_batch(orw_finetune_state *state) {
-    if (state->search) return orw_search_draw(state);
+    if (state->search) return orw_proposals_draw(state);
     return orw_draw_samples(&state->samples, &state->sampler, state->setup->seed,
                             orw_config_bool(state->setup->place->config, "finetune.clamp"));
 }
@@ -68,9 +69,10 @@ static orw_status score_batch(orw_finetune_state *state) {
 }
 
 orw_status orw_finetune_score(orw_finetune_state *state) {
+    ORW_CALL(orw_limit_charge(state, state->batch->plan.batch));
     const orw_status status = with_cache(state, ORW_CACHE_SCORES, score_batch);
     if (status != ORW_OK) return orw_finetune_save_on_failure(state, status);
-    if (state->search) ORW_CALL(orw_comm_agree(state->comm, orw_search_add(state, &state->samples)));
+    if (state->search) ORW_CALL(orw_comm_agree(state->comm, orw_proposals_observe(state, &state->samples)));
     if (!state->search || state->round == 0) warn_of_constants(state); /* later batches may be filled with copies */
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;
@@ -125,6 +127,7 @@ orw_status orw_finetune_weigh(orw_finetune_state *state) {
     orw_take_common(&state->method, state->batch);
     state->loss_scale = loss_scale(state);
     if (state->sums.updates == 0) orw_baseline_begin(&state->baseline);
+    if (state->round == 0) orw_finetune_warn_of_weights(state);
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;
 }

@@ -37,7 +37,7 @@ typedef struct orw_sample_set {
     size_t ledger_size;
     bool blanked; /* samples that are left out may have become zeros */
     /* [count, D] and [count], borrowed, or NULL: those with a finite reward take the place of drawn samples. */
-    const float *given, *given_reward;
+    const float *kept, *kept_reward;
     /* What was drawn: with the place's identity, it tells whether saved samples are these. */
     const orw_field *policy;
     orw_purpose purpose;

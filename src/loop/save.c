@@ -1,6 +1,6 @@
 /* save.c - a run's checkpoints: between rounds, within one, at a signal, and after a failure of its reward; and its
  * clock. */
-#include "search.h"
+#include "finetune.h"
 
 void orw_finetune_clock(orw_finetune_state *state, int phase) {
     double now = orw_seconds();
@@ -22,7 +22,7 @@ orw_status orw_finetune_checkpoint(void *context, bool stop) {
         ORW_CALL(orw_partial_save(state->at_work));
     else
         orw_partial_remove(state->setup->place);
-    if (stop && orw_search_write(state, true) != ORW_OK) orw_warn("%s", orw_error_text());
+    if (stop && state->search && orw_search_save(state->search) != ORW_OK) orw_warn("%s", orw_error_text());
     if (stop) return orw_work_stop(&state->work);
     ORW_CALL(orw_work_save(&state->work));
     state->pace.saved = orw_seconds();

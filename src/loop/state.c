@@ -10,7 +10,7 @@
 #include "minibatch.h"
 #include "orw/private/ranks.h"
 #include "orw/private/schedule.h"
-#include "search.h"
+#include "propose.h"
 #include "tables.h"
 
 static const orw_column metrics_columns[] = {METRICS(ORW_COLUMN)};
@@ -81,7 +81,7 @@ static void tell_of_rate(const orw_finetune_state *state) {
 static orw_status load(orw_finetune_state *state) {
     state->evaluations = -1; /* every checkpoint has them */
     ORW_CALL(orw_work_load(&state->work));
-    ORW_CALL(orw_comm_agree(state->comm, orw_search_restore(state)));
+    if (state->search) ORW_CALL(orw_proposals_restore(state));
     state->resumes = state->evaluations >= 0;
     if (!state->resumes) state->evaluations = 0, state->in_pieces = 1;
     if (state->sums.updates > 0 && (state->round == state->rounds || state->sums.updates >= state->updates_per_round))
@@ -181,13 +181,14 @@ orw_status orw_finetune_open(const orw_finetune_setup *setup, orw_finetune_state
                            "the rounds of fine-tuning");
     ORW_CALL(open_weights(state));
     ORW_CALL(orw_comm_agree(state->comm, open_rest(state)));
-    ORW_CALL(orw_search_open(state));
+    ORW_CALL(orw_proposals_open(state));
     return resume(state);
 }
 
 void orw_finetune_close(orw_finetune_state *state) {
     orw_work_close(&state->work);
     orw_search_destroy(&state->search);
+    orw_sample_set_close(&state->candidates);
     orw_trainer_close(&state->trainer);
     orw_sample_set_close(&state->samples);
     orw_batch_destroy(&state->pairs);

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "frame.h"
-#include "orw/private/budget.h"
 #include "orw/private/reward_history.h"
+#include "orw/private/search.h"
 
 /* ---------------------------------------------------------------- stages ---------------------------------------- */
 

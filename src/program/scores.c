@@ -7,9 +7,9 @@
 #include <string.h>
 
 #include "frame.h"
-#include "orw/private/budget.h"
 #include "orw/private/dataset.h"
 #include "orw/private/score_cache.h"
+#include "orw/private/search.h"
 #include "samples.h"
 
 static size_t sample_size(const orw_experiment *self) {
@@ -57,7 +57,7 @@ orw_status orw_scores_open(orw_experiment *self) {
     orw_context *context = orw_context_of(config);
     int calls;
     if (orw_budget_calls(config) == 0) return ORW_OK;
-    if (!orw_experiment_space(self).kind->write_scored || !context || !context->trial.samples || self->conditions.count)
+    if (!orw_experiment_space(self).kind->columns || !context || !context->trial.samples || self->conditions.count)
         return orw_error(ORW_ERR_INPUT,
                          "finetune.calls: found %d, expected 0 unless data.set is a table without data.class",
                          orw_budget_calls(config));

@@ -136,19 +136,6 @@ static orw_status show(const orw_space *space, const orw_space_output *output) {
     return orw_sheet_write(&sheet, output->path, output->decimal_comma);
 }
 
-static orw_status write_scored(const orw_space *space, const char *path, int count, const float *samples,
-                               const float *rewards, const float *given) {
-    const char *const names[] = {"reward", "from_table"};
-    const float *extra[] = {rewards, given};
-    const orw_sheet sheet = {.columns = columns_of(space),
-                             .count = count,
-                             .rows = samples,
-                             .extras = given ? 2 : 1,
-                             .extra_names = names,
-                             .extra = extra};
-    return orw_sheet_write(&sheet, path, false);
-}
-
 const orw_space_kind orw_space_rows = {.name = "rows of a table",
                                        .noun = "row",
                                        .source = "table",
@@ -171,5 +158,4 @@ const orw_space_kind orw_space_rows = {.name = "rows of a table",
                                        .write = write_rows,
                                        .read = read_rows,
                                        .check_output = check_output,
-                                       .show = show,
-                                       .write_scored = write_scored};
+                                       .show = show};

@@ -85,10 +85,6 @@ struct orw_space_kind {
     /* Can `show` write this output? *shown is false for a name that is left to `write`. */
     orw_status (*check_output)(const orw_space *space, const orw_space_output *output, bool *shown);
     orw_status (*show)(const orw_space *space, const orw_space_output *output);
-    /* Samples and their rewards as CSV. Optional; a budget of reward calls needs it, and `encode` and `trial`.
-     * given[count] is 1 where the reward came with the data; NULL: none did. */
-    orw_status (*write_scored)(const orw_space *space, const char *path, int count, const float *samples,
-                               const float *rewards, const float *given);
 };
 
 /* Sets the kind by the other members. Without a decoder, the space takes the one that its flow carries. */

@@ -70,9 +70,9 @@ int orw_archive_outage(const orw_archive *archive, int i) {
     int first = i, end = i, calls = 0, failures = 0;
     double probability = 1;
     while (end < archive->count && isinf(archive->reward[end])) end++;
-    while (end > i && first > archive->given && isinf(archive->reward[first - 1])) first--;
+    while (end > i && first > archive->from_table && isinf(archive->reward[first - 1])) first--;
     if (end - first < SHORTEST) return 0;
-    for (int k = first - 1; k >= archive->given && calls < WINDOW; k--, calls++)
+    for (int k = first - 1; k >= archive->from_table && calls < WINDOW; k--, calls++)
         failures += !isfinite(archive->reward[k]);
     for (int k = 0; k < end - first; k++) probability *= (failures + k + 1.0) / (calls + k + 2.0);
     return probability < implausible ? end - first : 0;

@@ -1,7 +1,7 @@
 /* test_archive.c - replay draws by rank, and screening chooses good candidates that lie apart. */
 #include <math.h>
 
-#include "../../src/loop/screen.h"
+#include "../../src/search/screen.h"
 #include "../tap.h"
 #include "orw/local.h"
 

@@ -1,6 +1,6 @@
 /* screen.h - private: which candidates are worth a reward call. Not collective. */
-#ifndef ORW_LOOP_SCREEN_H
-#define ORW_LOOP_SCREEN_H
+#ifndef ORW_SEARCH_SCREEN_H
+#define ORW_SEARCH_SCREEN_H
 
 #include "archive.h"
 

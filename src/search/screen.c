@@ -11,13 +11,13 @@
 
 enum { BEST = 200, LATEST = 200, MOST = BEST + LATEST };
 
-typedef struct process {
+typedef struct gaussian_process {
     size_t count, D;
     const float *x[MOST];
     double y[MOST]; /* centred ranks; after the fit, the kernels' coefficients */
     double length;
     double matrix[MOST * MOST], distances[MOST * MOST / 2];
-} process;
+} gaussian_process;
 
 /* The root mean square of a - b, or `limit` if that is less. */
 static double distance(const float *a, const float *b, size_t D, double limit) {
@@ -27,12 +27,12 @@ static double distance(const float *a, const float *b, size_t D, double limit) {
     return sum < most ? sqrt(sum / (double)D) : limit;
 }
 
-static double matern32(const process *self, double apart) {
+static double matern32(const gaussian_process *self, double apart) {
     const double r = sqrt(3) * apart / self->length;
     return (1 + r) * exp(-r);
 }
 
-static void take_samples(process *self, const orw_archive *archive) {
+static void take_samples(gaussian_process *self, const orw_archive *archive) {
     float reward[MOST] = {0};
     self->D = archive->D;
     for (int rank = 0; rank < archive->count; rank++) {
@@ -47,7 +47,7 @@ static void take_samples(process *self, const orw_archive *archive) {
 }
 
 /* The noise keeps the matrix positive definite. */
-static void fit(process *self) {
+static void fit(gaussian_process *self) {
     const double noise = 0.02, shortest = 1e-12;
     const size_t n = self->count;
     size_t pairs = 0;
@@ -66,7 +66,7 @@ static void fit(process *self) {
 }
 
 orw_status orw_screen_predict(const orw_archive *archive, int count, const float *x, double *predicted) {
-    ORW_LOCAL(orw_free) process *self = calloc(1, sizeof *self);
+    ORW_LOCAL(orw_free) gaussian_process *self = calloc(1, sizeof *self);
     if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for a Gaussian process");
     take_samples(self, archive);
     if (self->count > 0) fit(self);

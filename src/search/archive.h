@@ -1,6 +1,6 @@
 /* archive.h - private: the distinct samples that a run has scored, in the order of their arrival. Not collective. */
-#ifndef ORW_LOOP_ARCHIVE_H
-#define ORW_LOOP_ARCHIVE_H
+#ifndef ORW_SEARCH_ARCHIVE_H
+#define ORW_SEARCH_ARCHIVE_H
 
 #include "orw/base.h"
 
@@ -8,7 +8,7 @@
 typedef struct orw_archive {
     size_t size, D; /* numbers of a sample, and of its encoding */
     int count, capacity;
-    int given;      /* so many of the first came with the data */
+    int from_table; /* so many of the first came with their scores */
     float *samples; /* [count, size], as they were scored */
     float *x;       /* [count, D] */
     float *reward;  /* [count]; -infinity where the reward failed */

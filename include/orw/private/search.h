@@ -1,0 +1,62 @@
+/* search.h - the search for a table's best designs on a budget of reward calls (docs/designs.md). A round asks it what
+ * to score, tells it the rewards, and asks it what to learn from. A design is a row in the table's units, and x is its
+ * encoding for the flow. Every rank holds the same search; only _propose is collective. */
+#ifndef ORW_PRIVATE_SEARCH_H
+#define ORW_PRIVATE_SEARCH_H
+
+#include "orw/method.h"
+#include "orw/place.h"
+#include "orw/reward.h"
+#include "orw/tabular.h"
+
+/* ---- its keys */
+
+int orw_budget_calls(const orw_config *config); /* finetune.calls; 0: there is no search */
+/* The calls that may go into trying the reward. ORW_ERR_INPUT if the budget is too small, or if the settings that all
+ * runs share do not go with one. */
+orw_status orw_budget_trial_calls(const orw_config *config, int *calls);
+orw_status orw_search_check(const orw_config *config, const orw_method *method);      /* with or without a budget */
+int orw_search_planned_rounds(const orw_config *config);                              /* an estimate */
+int orw_search_draws(const orw_config *config);                                       /* of the policy, in a round */
+orw_status orw_search_add_cost(const orw_config *config, const orw_columns *columns); /* to the context's estimate */
+/* What lost calls are charged to: a digest of the run's name and identity, without the budget, which may be raised. */
+uint64_t orw_budget_account(const orw_place *place);
+/* Of the policy. Up to half of evaluate.count pays for lost calls, so that a few of them do not change the rounds. */
+int orw_search_evaluation_count(const orw_place *place, const orw_rewards *rewards);
+
+/* ---- a run's search */
+
+typedef struct orw_search orw_search;
+typedef struct orw_search_setup { /* all borrowed */
+    const orw_place *place;
+    const orw_columns *columns;
+    const orw_rewards *rewards;
+    const orw_method *method;
+    uint64_t seed;
+} orw_search_setup;
+
+/* It adds itself to the checkpoint. Destroy it after a failure too. */
+orw_status orw_search_create(const orw_search_setup *setup, orw_checkpoint *checkpoint, orw_search **search);
+void orw_search_destroy(orw_search **search);
+/* When the checkpoint, written after so many rounds, is loaded, or there is none. */
+orw_status orw_search_restore(orw_search *search, int64_t rounds);
+int orw_search_rounds_left(const orw_search *search, int64_t rounds); /* after so many; 0: it is over */
+
+/* x[finetune.batch, D] from the policy's draws[orw_search_draws, D]. Where the budget or the new designs run out, the
+ * rest are copies, which cost no call. Rank 0 only. */
+orw_status orw_search_propose(orw_search *search, int round, const float *draws, float *x);
+/* A reward that is not finite is a failure. Known designs are passed over. `round` is the last that they belong to. */
+orw_status orw_search_observe(orw_search *search, int64_t round, int count, const float *designs, const float *rewards);
+void orw_search_end_evaluations(orw_search *search); /* no calls are reserved for them from now on */
+int orw_search_calls_left(const orw_search *search);
+/* After so many rounds: an error if the reward seems to have stopped working. */
+orw_status orw_search_check_reward(orw_search *search, int64_t rounds);
+
+/* What to learn from: chosen[count] of all scored designs, by finetune.replay. `offset` is uniform in (0, 1). */
+void orw_search_replay(const orw_search *search, double offset, int count, int *chosen);
+const float *orw_search_x(const orw_search *search, int chosen); /* [D], valid until the next observation */
+
+orw_status orw_search_save(orw_search *search);                          /* best.csv */
+orw_status orw_search_finish(orw_search *search, orw_dictionary *about); /* best.csv, provenance and the log */
+
+#endif

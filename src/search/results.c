@@ -1,0 +1,53 @@
+/* results.c - best.csv, and what the log and the provenance say of a search. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "orw/local.h"
+#include "state.h"
+
+/* A function that is minimised keeps its own sign. */
+static float shown_reward(const orw_search *self, size_t rank) {
+    const orw_rewards *rewards = self->setup.rewards;
+    const float reward = self->archive.reward[self->archive.order[rank]];
+    return rewards->trained == 1 && rewards->part[0].weight == -1 ? 0 - reward : reward;
+}
+
+orw_status orw_search_save(orw_search *self) {
+    const double share = 0.02, began = orw_seconds(); /* of the run's time that may go into writing */
+    const orw_archive *archive = &self->archive;
+    char path[ORW_PATH];
+    if (orw_comm_rank(self->setup.place->comm) != 0) return ORW_OK;
+    const size_t count = (size_t)orw_archive_scored(archive), size = archive->size;
+    ORW_LOCAL(orw_free) float *designs = calloc(count * (size + 2) + 1, sizeof *designs);
+    if (!designs) return orw_error(ORW_ERR_SYSTEM, "no memory to write %zu designs", count);
+    float *rewards = designs + count * size, *from_table = rewards + count;
+    for (size_t rank = 0; rank < count; rank++) {
+        memcpy(designs + rank * size, archive->samples + (size_t)archive->order[rank] * size, size * sizeof *designs);
+        rewards[rank] = shown_reward(self, rank);
+        from_table[rank] = archive->order[rank] < archive->from_table;
+    }
+    const orw_sheet sheet = {.columns = self->setup.columns,
+                             .count = (int)count,
+                             .rows = designs,
+                             .extras = archive->from_table ? 2 : 1,
+                             .extra_names = (const char *const[]){"reward", "from_table"},
+                             .extra = (const float *const[]){rewards, from_table}};
+    ORW_CALL(orw_place_path(self->setup.place, "best.csv", path, sizeof path));
+    ORW_CALL(orw_sheet_write(&sheet, path, false));
+    self->write_after = began + (orw_seconds() - began) / share;
+    return ORW_OK;
+}
+
+orw_status orw_search_report(orw_search *self, int calls, orw_dictionary *about) {
+    const orw_archive *archive = &self->archive;
+    ORW_CALL(orw_search_save(self));
+    if (archive->from_table) {
+        size_t rank = 0;
+        while (archive->order[rank] >= archive->from_table) rank++;
+        ORW_CALL(orw_dictionary_set(about, "best_reward_in_table", "%.9g", (double)shown_reward(self, rank)));
+    }
+    orw_log("%s: %d reward calls, %d failed; the best reward is %g (best.csv)", self->setup.place->directory, calls,
+            archive->count - orw_archive_scored(archive), (double)shown_reward(self, 0));
+    ORW_CALL(orw_dictionary_set(about, "reward_calls", "%d", calls));
+    return orw_dictionary_set(about, "best_reward", "%.9g", (double)shown_reward(self, 0));
+}
