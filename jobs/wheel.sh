@@ -4,7 +4,7 @@
 is_wheel() { [ -f "$root/BUNDLED.md" ]; }
 
 refuse_nodes() { # refuse_nodes FOUND
-    die "$1, but the MPI of a wheel is for one node; expected fewer --ranks, or orw built with the cluster's MPI (make install, or pip install from the source)"
+    die "$1, but the MPI of a wheel is for one node; expected fewer --ranks, or orw built with the cluster's MPI (make install, or docs/python.md for pip)"
 }
 
 # For the $ranks of one experiment.
