@@ -3,6 +3,7 @@
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
 has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
+no_mpi_daemon
 score() { # score REWARD [OPTION...]: five images
     "$BUILD/bin/orw" score --dataset sprites:1:5 --set data.size=4 --reward "$@"
 }
