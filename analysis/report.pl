@@ -10,8 +10,8 @@ use Cwd qw(abs_path);
 my $home;
 BEGIN { $home = abs_path(__FILE__) =~ s{/[^/]*\z}{}r; unshift @INC, "$home/lib" }
 use Repro::Export qw(experiments_in);
-use Repro::Tool qw(call);
-use Repro::Version qw(names_current);
+use Repro::Tool qw(tool_path);
+use Repro::Version qw(is_current names_current);
 
 my $exported = ($ARGV[0] // '') eq '--exported' && shift;
 unshift @ARGV, '--rules', $ENV{ORW_RULES} if $ENV{ORW_RULES};
@@ -23,7 +23,7 @@ if ($rules ne '' && $rules !~ /\A[1-5]\z/) {
     print STDERR "report.pl: --rules: found version '" . ($rules =~ s/[^\x20-\x7e]/?/gr) . "' of the rules, expected 1 to 5\n";
     exit 2;
 }
-if ($well_formed && ($rules eq '' ? (call("$home/steps.pl", 'current', @folder))[1] eq "yes\n" : $rules == 5)) {
+if ($well_formed && ($rules eq '' ? eval { is_current($home, tool_path($home) // 'orw', $out, $profile) } : $rules == 5)) {
     exec { "$home/steps.pl" } "$home/steps.pl", ($exported ? () : 'export'), 'report', @folder;
 }
 # The older rules need tables of their own.

@@ -14,10 +14,11 @@ use Cwd qw(abs_path);
 my $home;
 BEGIN { $home = abs_path(__FILE__) =~ s{/[^/]*\z}{}r; unshift @INC, "$home/lib" }
 use Repro::Table qw(names_in);
+use Repro::Tool qw(tool_path);
 
 binmode $_, ':raw' for \*STDOUT, \*STDERR;
 my ($out, $profile, $only, $results, %checks) = ('', 'own', '');
-my ($orw) = grep { -x } map { m{\A/} ? $_ : "$home/../$_" } $ENV{ORW} || ('build/bin/orw', '../../bin/orw');
+my $orw = tool_path($home);
 
 sub is_wanted { return $only eq '' || $only =~ m{\A\Q$_[0]\E(?:/|\z)} }
 sub tool { return $orw // die(($ENV{ORW} || 'build/bin/orw') . ": missing, expected it built (make build)\n") }

@@ -64,6 +64,8 @@ draw_experiment() {
 [ -n "$wanted" ] || rm -f "$out/figures/stamp"
 mkdir -p "$out/figures/data"
 cores=$(env -u OMP_NUM_THREADS -u OMP_THREAD_LIMIT nproc 2> /dev/null || echo 1)
+answers=$(mktemp -d 2> /dev/null) || answers='' # for remember() of lib.sh
+trap 'rm -rf "$answers"' EXIT
 at_work=0
 status=0
 for found in "$root"/analysis/legacy/*/figures.sh "$out"/*/experiment.tsv; do

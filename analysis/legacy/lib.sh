@@ -15,6 +15,14 @@ unread() {
     printf '%s\n' "$*" >> "$data/skipped.txt"
 }
 
+not_exported() { # not_exported FILE REASON
+    local reason=${2#orw: error: }
+    case $reason in
+        *'has no table'* | *'has no column'*) say "skipped ${1##*/}: $reason" ;;
+        *) unread "skipped ${1#"$data/"}: ${reason//"$out/"/}" ;;
+    esac
+}
+
 # export_to FILE ARGUMENT...: what `orw export ARGUMENT...` prints, whole or not at all. Says why and returns 1 where it fails.
 export_to() {
     local file=$data/$1 reason
@@ -24,14 +32,36 @@ export_to() {
         mv "$file.new" "$file"
     else
         rm -f "$file.new"
-        reason=$(printf '%s' "$reason" | tail -n 1)
-        reason=${reason#orw: error: }
-        case $reason in
-            *'has no table'* | *'has no column'*) say "skipped $(basename "$file"): $reason" ;;
-            *) unread "skipped ${file#"$data/"}: ${reason//"$out/"/}" ;;
-        esac
+        not_exported "$file" "${reason##*$'\n'}"
         return 1
     fi
+}
+
+# remember FUNCTION...: these only read tables that no longer change, and each takes several processes. From now on they compute an answer
+# once. It is kept in a file of the folder `answers`, since most calls come from subshells.
+remember() {
+    local name
+    [ -d "${answers-}" ] || return 0
+    rm -f "$answers/$experiment".*
+    for name in "$@"; do
+        declare -F "compute_$name" > /dev/null || eval "compute_$(declare -f "$name")"
+        eval "$name() { recall $name \"\$@\"; }"
+    done
+}
+recall() {
+    local IFS=, text='' file
+    file=$answers/$experiment.$*
+    [[ $* != *[!A-Za-z0-9_.,+-]* && ${#file} -lt 250 ]] || file=''
+    IFS=$' \t\n'
+    [ -n "$file" ] || { "compute_$1" "${@:2}"; return; }
+    if [ -f "$file.whole" ]; then
+        IFS= read -r -d '' text < "$file" || true
+    else
+        text=$("compute_$1" "${@:2}" && echo .) || return
+        text=${text%.}
+        printf '%s' "$text" > "$file" && : > "$file.whole"
+    fi
+    printf '%s' "$text"
 }
 
 # column_of FILE NAME: the number of a column, from the "# name name ..." line; empty if absent.
@@ -60,7 +90,7 @@ draw() {
     {
         printf "title='%s'\ncaption='%s'\n" "$(quoted "$title")" "$(quoted "$caption")"
         for assignment in "$@"; do
-            printf "%s='%s'\n" "${assignment%%=*}" "$(quoted "${assignment#*=}")"
+            printf "%s='" "${assignment%%=*}" && quoted "${assignment#*=}" && echo "'"
         done
         printf 'load %s\n' "$load"
     } > "$data/$name.gp"
@@ -77,7 +107,7 @@ gnuplot_to() {
     local name=$1 script=$2 format=$3 output=$figures/$1.$4 reason
     shift 4
     [[ ${lacking-} != *"$format"* ]] && command -v gnuplot > /dev/null || return 1
-    mkdir -p "$figures"
+    [ -d "$figures" ] || mkdir -p "$figures"
     if ! reason=$(cd "$data" && TZ=UTC0 gnuplot -d -e "here='$(quoted "$root/analysis")'; format='$format'; output='$(quoted "$output")'" \
         "$script" 2>&1 > /dev/null && { [ "$format" != svg ] || [ ! -f "$output" ] || "$root/analysis/svg.pl" "$output" "$@" 2>&1; }); then
         case $format:$reason in

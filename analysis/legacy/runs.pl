@@ -5,9 +5,10 @@
 use strict;
 use warnings;
 use FindBin;
-use lib "$FindBin::Bin/perl";
+use lib "$FindBin::Bin/perl", "$FindBin::Bin/../lib";
 use Orw::Runs qw(is_folder run_of conditions_of odd_ones);
 use Orw::Text qw(quoted);
+use Repro::Tool qw(exported);
 
 die "usage: runs.pl ORW FOLDER\n" unless @ARGV == 2;
 my ($orw, $folder) = @ARGV;
@@ -15,13 +16,9 @@ my ($orw, $folder) = @ARGV;
 # (provenance, undef) or (undef, why not).
 sub provenance {
     my ($file) = @_;
-    my $child = open(my $said, '-|') // die "runs.pl: no process: $!\n";
-    if (!$child) {
-        open STDERR, '>&', \*STDOUT;
-        exec { $orw } $orw, 'export', '--provenance', $file or die "$orw: $!\n";
-    }
-    chomp(my @lines = <$said>);
-    return (undef, $lines[-1] // "$orw failed") unless close $said;
+    my ($done, $said) = exported($orw, '--provenance', $file);
+    my @lines = split /\n/, $said;
+    return (undef, $lines[-1] // "$orw failed") unless $done;
     return ({ map { s/\\n/\n/gr =~ /\A([^\t]*)\t(.*)\z/s } @lines }, undef);
 }
 

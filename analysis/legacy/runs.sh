@@ -47,11 +47,12 @@ style_of() {
     case $1 in
         offline) printf 101 ;;
         control) printf 102 ;;
-        *)
-            awk -F '\t' '!/^#/ && $5 == "yes" && $2 !~ /^(offline|control)$/ { print ($2 == "orw" ? 0 : 1) "\t" $2 "\t" $3 }' "$data/runs.tsv" \
-                | sort -t "$(printf '\t')" -k1,1 -k2,2 -k3,3g -u \
-                | awk -F '\t' -v method="$1" -v alpha="$2" '$2 == method && $3 == alpha { print NR }' ;;
+        *) numbered_style "$1" "$2" ;;
     esac
+}
+numbered_style() {
+    awk -F '\t' '!/^#/ && $5 == "yes" && $2 !~ /^(offline|control)$/ { print ($2 == "orw" ? 0 : 1) "\t" $2 "\t" $3 }' "$data/runs.tsv" \
+        | sort -t $'\t' -k1,1 -k2,2 -k3,3g -u | awk -F '\t' -v method="$1" -v alpha="$2" '$2 == method && $3 == alpha { print NR }'
 }
 
 # limits_of COLUMN: what a quantity can be at least and at most, "LOW HIGH", - for no limit.
@@ -67,7 +68,7 @@ limits_of() {
 # Names of complete runs of METHOD (with ALPHA), by number of alpha and seed.
 runs_of() { # runs_of METHOD [ALPHA]
     awk -F '\t' -v method="$1" -v alpha="${2-}" '!/^#/ && $2 == method && (alpha == "" || $3 == alpha) && $5 == "yes"' \
-        "$data/runs.tsv" | sort -t "$(printf '\t')" -k3,3g -k4,4g | cut -f 1
+        "$data/runs.tsv" | sort -t $'\t' -k3,3g -k4,4g | cut -f 1
 }
 seeds_of() { # seeds_of METHOD ALPHA
     awk -F '\t' -v method="$1" -v alpha="${2-}" '!/^#/ && $2 == method && (alpha == "" || $3 == alpha) && $5 == "yes" { print $4 }' \
@@ -83,22 +84,22 @@ run_file() { if [ -f "$results/runs/$1/run.h5" ]; then printf '%s\n' "$results/r
 
 # export_runs CLASSIFIER...: the tables of all runs, of the base model and of the classifiers.
 export_runs() {
-    local name table
+    local name table reason names
     cp "$data/runs.tsv" "$data/runs.tsv.new"
-    while IFS=$'\t' read -r name _; do
-        case $name in '#'*) continue ;; esac
-        for table in evaluation metrics timing; do
-            export_to "runs/$name/$table.tsv" "$(run_file "$name")" "$table" || true
-        done
-        export_to "runs/$name/provenance.tsv" --provenance "$(run_file "$name")" || true
+    mapfile -t names < <(awk -F '\t' '!/^#/ { print $1 }' "$data/runs.tsv")
+    "$root/analysis/legacy/tables.pl" "$ORW" "$results/runs" "$data/runs" "${names[@]}" | while IFS=$'\t' read -r name table reason; do
+        not_exported "$data/runs/$name/$table.tsv" "$reason"
+    done
+    for name in "${names[@]}"; do
         # A file that says of itself which run it is, and holds none: one such would leave its whole setting without a curve.
         if [ ! -f "$data/runs/$name/evaluation.tsv" ] && [ ! -f "$data/runs/$name/metrics.tsv" ]; then
             unread "skipped run '$name': neither metrics nor evaluation can be read"
             sed -i "/^$name\t/d" "$data/runs.tsv.new"
         fi
-    done < "$data/runs.tsv"
+    done
     mv "$data/runs.tsv.new" "$data/runs.tsv"
     "$root/analysis/legacy/settings.pl" "$data" > "$data/settings.tsv"
+    remember runs_of seeds_of alphas_of methods_of_runs method_of keys_of first_runs run_provenance base_level setting_label numbered_style
     if [ -f "$results/base/run.h5" ]; then
         export_to base/metrics.tsv "$results/base/run.h5" metrics || true
     fi

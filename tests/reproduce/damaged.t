@@ -6,7 +6,7 @@ mkdir tools # tables are what counts here: nothing needs to be drawn
 printf '#!/bin/sh\n' > tools/gnuplot
 chmod +x tools/gnuplot
 "$BUILD/bin/target_image" "$("$ORW_ROOT/tests/smoke" smoke fast)" --out out --set pretrain.updates=4 --set classifier_a.updates=4 \
-    --set classifier_b.updates=4 --set finetune.batch=16 --set solver.steps=2 --set finetune.rounds=4 --set evaluate.every=2 --set samples.every=2 --set sweep.orw=0,0.3 \
+    --set classifier_b.updates=4 --set finetune.batch=16 --set solver.steps=2 --set finetune.rounds=2 --set evaluate.every=2 --set samples.every=2 --set sweep.orw=0,0.3 \
     --set sweep.offline= --set sweep.seeds=1,2,3 > run.log 2>&1 || { report 1 "a small sweep"; tail -n 3 run.log; done_testing; }
 runs=out/target_image/runs
 drawn() { PATH=$PWD/tools:$PATH ORW=$BUILD/bin/orw "$ORW_ROOT/analysis/figures.sh" out smoke > log 2>&1 && "$ORW_ROOT/analysis/report.pl" --out out --profile smoke --published none > told 2>&1; }

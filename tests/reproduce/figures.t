@@ -79,6 +79,8 @@ is "$(band 0.7 judge_right)" "$(band 0.9 judge_right)" "a band of a share ends a
 [ "$(band 0.7 reward_mean)" != "$(band 0.9 reward_mean)" ]
 report $? "one of another quantity does not"
 
+svg_only # PNG and PDF take longest, and have been seen
+
 # One figure alone, as the report says; the others stay.
 before=$(sha256sum < "$drawn/online_vs_offline.svg")
 rm "$drawn/reward_vs_update.svg"
@@ -110,7 +112,8 @@ like "$(cat "$drawn/reward_vs_update.svg")" "off its plot" "the paper's points a
 # What others keep beside the figures is theirs.
 mkdir -p "$out/figures/mine" "$out/figures/theory"
 touch "$out/figures/hand-drawn.svg" "$out/figures/mine/plot.gp" "$out/figures/theory/old.svg"
-PATH=$PWD/tools:$PATH figures "$out" quick > /dev/null
+mv "$out/target_image" aside
+figures "$out" quick > /dev/null
 is "$(ls "$out/figures/mine" "$out/figures/hand-drawn.svg" | wc -l) $(ls "$out/figures/theory" 2> /dev/null)" "4 " "a drawing of one's own stays, those of results that are gone do not"
 
 # One's own fine-tuning, by any method.

@@ -60,6 +60,7 @@ like "$(cat times.de_DE.UTF-8)" "figures.smoke.1.[0-9]*\.[0-9].done" "and its se
 
 # The scripts by themselves, too.
 mv drawn.C/figures results
+svg_only
 LC_ALL=de_DE.UTF-8 ORW=$tree/build/bin/orw "$tree/analysis/figures.sh" results smoke > log.by-hand 2>&1
 LC_ALL=de_DE.UTF-8 PERL_UNICODE=SDA "$tree/analysis/report.pl" --out results --profile smoke
 is "$(cmp results/claims.tsv drawn.C/claims.tsv 2>&1)" "" "the verdicts are the same where the scripts are called by hand"

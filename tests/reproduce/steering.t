@@ -108,6 +108,7 @@ is "$(verdict few C6 'the whole' all)" "not tested" "two seeds: C6 is not tested
 
 # Figures, with a tool that prints fixed tables.
 command -v gnuplot > /dev/null || { skip "gnuplot is not installed"; done_testing; }
+svg_only
 stub_tool 'data.train\tsprites:1:200 sha256 00\nrun.text\tan image of a dog\n' \
     '# round update reward_mean distance judge_right variety pairwise_variance loss\n0\t0\t0.1\t0\t0.1\t0.4\t0.2\t2\n1\t10\t0.6\t0.1\t0.8\t0.2\t0.1\t1\n'
 for run in base orw-alpha0-seed1 orw-alpha1-seed1; do

@@ -5,9 +5,13 @@ package Repro::Tool;
 use strict;
 use warnings;
 use Exporter 'import';
-our @EXPORT_OK = qw(call exported is_on_path);
+our @EXPORT_OK = qw(call exported is_on_path tool_path);
 
-my %batch; # { orw, pid, to, from }
+my %batch; # { orw, pid, to, from, has_answered }
+my %lacks_batch; # tools that are older than that option
+
+# The program orw, for the analysis in the folder HOME: the one that ORW names, or that of its source tree or installation.
+sub tool_path { my ($home) = @_; return (grep { -x } map { m{\A/} ? $_ : "$home/../$_" } $ENV{ORW} || ('build/bin/orw', '../../bin/orw'))[0] }
 
 sub is_on_path { my ($program) = @_; return scalar grep { -f "$_/$program" && -x _ } split /:/, $ENV{PATH} // '' }
 
@@ -54,14 +58,18 @@ sub end_batch {
 # exported(ORW, ARGUMENT...): what call(ORW, 'export', ARGUMENT...) gives. That is also the remedy where the batch ends without an answer.
 sub exported {
     my ($orw, @arguments) = @_;
-    return call($orw, 'export', @arguments) if grep { /[\t\r\n]/ } @arguments;
+    return call($orw, 'export', @arguments) if $lacks_batch{$orw} || grep { /[\t\r\n]/ } @arguments;
     end_batch() if %batch && $batch{orw} ne $orw;
     %batch = start_batch($orw) unless %batch;
     local $SIG{PIPE} = 'IGNORE';
     syswrite $batch{to}, join("\t", @arguments) . "\n";
     my $text = do { local $/ = "\f"; readline $batch{from} } // '';
     my $status = $text =~ s/\f\z// ? readline $batch{from} : undef;
-    return ($status eq "0\n", $text) if ($status // '') =~ /\A[0-9]+\n\z/;
+    if (($status // '') =~ /\A[0-9]+\n\z/) {
+        $batch{has_answered} = 1;
+        return ($status eq "0\n", $text);
+    }
+    $lacks_batch{$orw} = !$batch{has_answered};
     end_batch();
     return call($orw, 'export', @arguments);
 }

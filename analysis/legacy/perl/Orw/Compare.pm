@@ -6,7 +6,6 @@ package Orw::Compare;
 use strict;
 use warnings;
 use Exporter 'import';
-use File::Temp qw(tempdir);
 use Orw::Losses qw(LOSSES);
 use Orw::Tables qw(lines_of read_list number tables_below t_value);
 use Orw::Text qw(warning);
@@ -33,7 +32,8 @@ sub evidence_profiles { my ($folder) = @_; return grep { !tables_alone($folder, 
 sub published_tables {
     my ($profile) = @_;
     return "$profile/figures/data" if -d "$profile/figures/data";
-    my $tables = tempdir(CLEANUP => 1);
+    require File::Temp;
+    my $tables = File::Temp::tempdir(CLEANUP => 1);
     for my $archive (grep { /\.tar\.gz\z/ } tables_below($profile, '*')) {
         system('tar', '-xzm', '--no-same-owner', '--force-local', '-f', $archive, '-C', $tables) == 0 or warning("$archive: not read: cannot be unpacked");
     }

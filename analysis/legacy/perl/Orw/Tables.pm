@@ -4,7 +4,6 @@ package Orw::Tables;
 
 use strict;
 use warnings;
-use Encode ();
 use Exporter 'import';
 use Orw::Text qw(quoted warning);
 our @EXPORT_OK = qw(lines_of read_table read_list read_pairs read_provenance column number last_of first_of at_x t_value interval differences tables_below);
@@ -23,7 +22,7 @@ sub lines_of {
     open my $file, '<:raw', $path or return refused($path, "$!");
     my $text = do { local $/; <$file> } // '';
     if ($text =~ /\A(?:\xff\xfe|\xfe\xff)/) {
-        $text = eval { Encode::encode('UTF-8', Encode::decode('UTF-16', $text, Encode::FB_CROAK)) } // return refused($path, 'is damaged UTF-16');
+        $text = eval { require Encode; Encode::encode('UTF-8', Encode::decode('UTF-16', $text, Encode::FB_CROAK())) } // return refused($path, 'is damaged UTF-16');
     }
     $text =~ s/\A\xef\xbb\xbf//;
     $text =~ s/\r\r?\n|\r/\n/g if $text =~ /\r/;

@@ -5,7 +5,6 @@ package Orw::Text;
 
 use strict;
 use warnings;
-use Encode ();
 use Exporter 'import';
 our @EXPORT_OK = qw(escape printable quoted warning warnings_of);
 
@@ -13,7 +12,7 @@ our @EXPORT_OK = qw(escape printable quoted warning warnings_of);
 sub escape {
     my ($text) = @_;
     return '' unless defined $text;
-    $text = Encode::encode('UTF-8', Encode::decode('UTF-8', $text)) if $text =~ /[^\x00-\x7f]/;
+    $text = Encode::encode('UTF-8', Encode::decode('UTF-8', $text)) if $text =~ /[^\x00-\x7f]/ && require Encode;
     $text =~ s/[\x00-\x08\x0b-\x1f\x7f]/\xef\xbf\xbd/g;
     $text =~ s/([&<>"])/'&#' . ord($1) . ';'/ge;
     return $text;
