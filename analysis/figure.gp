@@ -3,7 +3,7 @@
 set encoding utf8
 if (format eq "svg") { set terminal svg size width * 96, height * 96 noenhanced font "DejaVu Sans,7.5" fontscale 1.333 background rgb "white" }
 if (format eq "png") { set terminal pngcairo size width * 240, height * 240 noenhanced font "DejaVu Sans,7.5" fontscale 2.5 linewidth 2.5 dashlength 0.7 pointscale 1.9 background rgb "white" }
-if (format eq "pdf") { set terminal pdfcairo size width in, height in noenhanced font "DejaVu Sans,7.5" fontscale 0.75 linewidth 1.4 dashlength 0.7 pointscale 0.6 background rgb "white" }
+if (format eq "pdf") { set terminal pdfcairo size width in, height in noenhanced font "DejaVu Sans,7.5" fontscale 0.75 linewidth 1.4 dashlength 1.3 pointscale 0.6 background rgb "white" }
 set output output
 
 # Places on the page are in inches from its upper left corner.

@@ -4,7 +4,7 @@ package Repro::Plot;
 #
 # An axis:   { label, least, most } with what the quantity can be, or ''; `whole` numbers; `log`; or `knee`, above which it turns logarithmic.
 # A series:  { file, rows, meaning, label }, with x and y in its first two columns, or a { level }. It may have the columns `dx` and `dy` with
-#            half widths of intervals; `interval`: band, bars or end; `marks`: some, all, end or none; `no_line`; `thin`; a `line_file` of its own.
+#            half widths of intervals; `interval`: band, bars or end; `marks`: some, all or end; `no_line`; `thin`; a `line_file` of its own.
 #            Styles.pm adds { style }.
 
 use strict;
@@ -114,7 +114,7 @@ sub line_clauses {
     my $step = $marks eq 'some' && $last > 9 ? int($last / 5) : 1;
     my $every = $step > 1 ? " every ${step}::" . (1 + int($step * ($style->{turn} % 4) / 4)) : '';
     return ($one->{no_line} ? () : quoted($one->{line_file} // $one->{file}) . ' using 1:2 with lines ' . line_of($style, $one->{thin}),
-        $marks eq 'none' ? () : "$file$every using 1:2 with points " . mark_of($style, $marks eq 'end' ? 0.38 : $style->{of_paper} && $marks eq 'some' ? 1.15 : 0.7),
+        $marks eq 'end' && !$last ? () : "$file$every using 1:2 with points " . mark_of($style, $marks eq 'end' ? 0.38 : $style->{of_paper} && $marks eq 'some' ? 1.15 : 0.7),
         $marks eq 'end' ? "$file every ::$last using 1:2 with points " . mark_of($style, 0.9) : ());
 }
 
