@@ -51,4 +51,7 @@ printf '%-15s%s\n' 'mean reward' '0 before, 1 <after>' > tuned/tune/summary.txt
 "$steps" report --out tuned
 like "$(tr -d '\n' < tuned/report.html)" '<h1>digits.h5, [a-z ]* symmetry.py</h1>.\{0,99\}<dt>mean reward</dt><dd>0 before, 1 &#60;after' \
     "the report of orw tune names its model and reward, and begins with its summary"
+mkdir -p tuned/tune/runs/one && touch -d '+1 minute' tuned/tune/runs/one/policy.h5
+"$steps" report --out tuned
+unlike "$(cat tuned/report.html)" '0 before' "but not after further training"
 done_testing

@@ -13,7 +13,7 @@ svg_only
 printf 'a cat on the left of a dog\na dog on top of a cat\na cat on top of a banana\n' > prompts.txt
 # The test asks only the judge, so the three reward networks are tiny and all but untrained.
 tiny=$(for name in dual_encoder detector preference; do
-    printf -- "--set $name.%s " init= updates=1 warmup=0 batch=4 channels=4 depth=1 patch=8 features=4
+    printf -- "--set $name.%s " init= updates=1 warmup=0 batch=4 channels=8 depth=1 patch=8 features=8
 done)
 # shellcheck disable=SC2086 # a list of options
 # A rate this large ruins the model in one update.

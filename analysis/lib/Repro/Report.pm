@@ -227,9 +227,13 @@ sub tuned_words {
 sub text_of { my ($path) = @_; return eval { substr content_of($path), 0, 1 << 16 } // '' }
 
 # The lines that `orw tune` has printed last: a name in 15 columns, or blanks where a line goes on.
+# Nothing if `orw run` has trained the model further since. The seconds of grace are for folders that were copied.
 sub tune_summary {
     my ($results) = @_;
-    my @lines = map { [ unpack 'A15 A*', $_ ] } grep { /\S/ } split /\n/, text_of("$results->{out}/tune/summary.txt") or return;
+    my $folder = "$results->{out}/tune";
+    my $written = (stat "$folder/summary.txt")[9] // return;
+    return if any { ((stat "$folder/runs/$_/policy.h5")[9] // 0) > $written + 5 } names_in("$folder/runs");
+    my @lines = map { [ unpack 'A15 A*', $_ ] } grep { /\S/ } split /\n/, text_of("$folder/summary.txt") or return;
     return tag('dl class=summary', map { ($_->[0] eq '' ? () : tag('dt', $_->[0]), tag('dd', $_->[1])) } @lines);
 }
 
