@@ -11,15 +11,10 @@ is "$(needed 'scenes of 8 nouns, sprites 00' 6) $(needed 'scenes of coloured cub
 command -v gnuplot > /dev/null || { done_testing; exit; }
 svg_only
 printf 'a cat on the left of a dog\na dog on top of a cat\na cat on top of a banana\n' > prompts.txt
-# The test asks only the judge, so the three reward networks are tiny and all but untrained.
-tiny=$(for name in dual_encoder detector preference; do
-    printf -- "--set $name.%s " init= updates=1 warmup=0 batch=4 channels=8 depth=1 patch=8 features=8
-done)
-# shellcheck disable=SC2086 # a list of options
 # A rate this large ruins the model in one update.
 run "$BUILD/bin/text_image" "$ORW_ROOT/experiments/text_image/plain.conf" --out out --run orw/alpha0-seed1 --set run.seeds=1 --set prompts.file=prompts.txt \
     --set prompts.others=0 --set solver.steps=3 --set evaluate.count=108 --set finetune.rounds=1 --set finetune.updates_per_round=1 \
-    --set finetune.warmup=0 --set finetune.rate=1e-3 --set behaviour.ema=0 --set finetune.batch=12 --set parallel.shards=1 $tiny
+    --set finetune.warmup=0 --set finetune.rate=1e-3 --set behaviour.ema=0 --set finetune.batch=12 --set parallel.shards=1
 is "$status" 0 "a run of one update"
 run "$ORW_ROOT/analysis/figures.sh" out plain text_image/prompts
 awk '!/^#/ { alike[++n] = $2; images[n] = $3 } END { exit !(n == 2 && images[1] > 200 && alike[2] > 3 * alike[1]) }' \

@@ -178,7 +178,8 @@ sub pairs {
     for my $s (0 .. $#settings) {
         for my $run (sort { $a->{seed} <=> $b->{seed} } values %{ $settings[$s]{by_seed} }) {
             my ($across, $up) = map { [ series($run, $_) ] } $x, $y;
-            push @series, stored($data, "$name." . (@series + 1) . '.dat', [ $x, $y ], [ map { [ $across->[$_], $up->[$_] ] } 0 .. $#$up ], @{ $looks[$s] }, marks => 'end', thin => 0.6);
+            push @series, stored($data, "$name." . (@series + 1) . '.dat', [ $x, $y ], [ map { [ $across->[$_], $up->[$_] ] } 0 .. $#$up ], @{ $looks[$s] }, marks => 'end',
+                thin => keys %{ $settings[$s]{by_seed} } > 1 ? 0.6 : undef);
         }
     }
     return { method => 'Each run has a line, with a large mark at its end.', plot => plot_of_pair($results, $row, $settings[0], @series) };

@@ -288,7 +288,8 @@ sub warnings_part {
 sub curves_note {
     my @figures = @_;
     return if any { $_->{panel} } @figures;
-    return tag('p class=small', 'This report has no curves, since gnuplot was not found. Where it is installed, `orw report` on this folder adds them.') unless is_on_path('gnuplot');
+    return tag('p class=small', 'This report has no curves, since gnuplot was not found. Where it is installed, ', tag('code', 'orw report'), 'on this folder adds them.')
+        unless is_on_path('gnuplot');
     return @figures ? () : tag('p', 'Figures were not drawn.');
 }
 
