@@ -8,7 +8,8 @@ curves() { grep -c '<g id="gnuplot_plot_' "$1"; }
 for script in "$ORW_ROOT"/analysis/plot/*.gp; do report $(($(wc -l < "$script") >= 40)) "${script##*/} is short"; done
 
 # In the fixture, reward = update / 10 + seed; seed 4 has no rounds yet.
-mkdir "it's here" && "$BUILD/tests/cli/test_fixture" "it's here" || { report 1 "the fixture's files"; done_testing; }
+mkdir "it's here"
+"$BUILD/tests/cli/test_fixture" "it's here" || { report 1 "the fixture's files"; done_testing; }
 one="it's here/seed1/run.h5" two="it's here/seed2/run.h5" three="it's here/seed3/run.h5"
 run plot column "$one" "$two" "it's here/seed4/run.h5" reward two.svg
 is "$status $(curves two.svg) $(grep -c 'seed[12]<' two.svg)" "0 2 2" "a curve for each run that has begun, under its name"

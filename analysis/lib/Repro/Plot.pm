@@ -39,15 +39,16 @@ sub extent {
 
 sub linear {
     my ($axis, $low, $high, $most_tics) = @_;
-    # Where hardly anything moves, an axis of a hundredth of the level, not one of rounding errors.
-    my $room = 0.005 * abs($low / 2 + $high / 2) || ($low == $high ? 0.5 : 0);
-    ($low, $high) = ($low - $room, $high + $room) if $high - $low < $room;
+    # Where nothing moves but for rounding errors, an axis of a hundredth of the level.
+    my $room = 0.005 * abs($low / 2 + $high / 2) || 0.5;
+    ($low, $high) = ($low - $room, $high + $room) if $high - $low <= 1e-6 * abs $low;
     my $unit = decade(($high - $low) / $most_tics);
     my $step = max((first { ($high - $low) / $_ <= $most_tics } map { $_ * $unit } 1, 2, 5, 10), $axis->{whole} ? 1 : 0);
     my $largest = max(abs $low, abs $high);
-    my $format = $step < 1e-5 || $largest >= 1e7 ? '%.4g' : '%.' . max(0, -floor(log($step) / log(10) + 1e-9)) . 'f';
+    my $format = $step < 1e-5 || $largest >= 1e7 ? '%.7g' : '%.' . max(0, -floor(log($step) / log(10) + 1e-9)) . 'f';
     my $pad = 0.03 * ($high - $low);
-    return (low => $low - $pad, high => $high + $pad, tics => sprintf("%.9g format '%s'", $step, $format), letters => max(map { length sprintf $format, $_ } $low, $high));
+    return (low => $low - $pad, high => $high + $pad, tics => sprintf("%.9g format '%s'", $step, $format),
+        letters => max(1, map { length sprintf $format, $_ * $step } -floor(-$low / $step) .. floor($high / $step)));
 }
 
 sub listed { my @tics = map { sprintf '%g', $_ } @_; return (tics => '(' . join(', ', map { "'$_' $_" } @tics) . ')', letters => max(1, map { length } @tics)) }

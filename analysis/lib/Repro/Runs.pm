@@ -25,7 +25,8 @@ sub read_evaluations {
     my ($path) = @_;
     my @rows = read_table($path, 'update') or die "$path: found no evaluation\n";
     for my $row (@rows) {
-        my ($bad) = grep { !/\A_/ && !defined number($row->{$_}) && $row->{$_} !~ /\A[-+]?(?:nan|inf)\z/i } sort keys %$row;
+        my @unusual = grep { $row->{$_} !~ /\A-?[0-9]{1,99}(?:\.[0-9]+)?\z/ } keys %$row; # the fast path
+        my ($bad) = grep { !/\A_/ && !defined number($row->{$_}) && $row->{$_} !~ /\A[-+]?(?:nan|inf)\z/i } sort @unusual;
         die "$path: line $row->{_line}: found no number in the column $bad\n" if defined $bad;
     }
     return @rows;
