@@ -15,6 +15,7 @@
 #   needs PROGRAM...                 the same unless all of them are installed
 #   has_python MODULE...             does python3 import them? That of scripts/dev/python.sh is put first on the PATH
 #   svg_only                         from here on gnuplot lacks cairo, which saves the time of PNG and PDF
+#   tiny_sprites DRIVER              prints the name of its smoke profile with few, small sprites and a U-Net of one level
 #   no_mpi_daemon                    programs without a launcher start faster; only for scripts that run one at a time
 #   done_testing                     at the end
 
@@ -67,8 +68,9 @@ exists() {
 run() {
     "$@" > tap.out 2> tap.err
     status=$?
-    out=$(cat tap.out)
-    err=$(cat tap.err)
+    out='' err=''
+    [ ! -s tap.out ] || out=$(cat tap.out)
+    [ ! -s tap.err ] || err=$(cat tap.err)
 }
 
 fails() {
@@ -115,6 +117,12 @@ exec "$(command -v gnuplot)" "\$@"
 END
     chmod +x tap.tools/gnuplot
     PATH=$PWD/tap.tools:$PATH
+}
+
+tiny_sprites() {
+    sed '/^.sprites/,/^$/s/^count = .*/count = 32/; s/^size = 16/size = 8/; s/^multipliers = .*/multipliers = 1/
+        s/^attention_resolutions = .*/attention_resolutions =/' "$ORW_ROOT/experiments/$1/smoke.conf" > "tiny-$1.conf"
+    echo "$PWD/tiny-$1.conf"
 }
 
 # Without its daemon Open MPI 4 gives all programs the same session folder, which each removes as it ends.
