@@ -6,10 +6,12 @@
 #define ORW_TESTS_TENSOR_GRADIENT_H
 
 #include "../tap.h"
+#include "orw/base.h"
 #include "orw/tensor.h"
 
 #include <math.h>
 #include <string.h>
+#include <sys/mman.h>
 
 enum { MOST_INPUTS = 6 };
 
@@ -62,20 +64,50 @@ struct slopes {
     int count, *at;
     double *slope;
 };
+
+/* Slopes take most of the time and depend on no kernel, so the processes of kernels.h share them. */
+enum { KNOWN_SLOPES = 1 << 18 };
+static struct known_slope {
+    uint64_t question;
+    double slope;
+} * known_slopes;
+__attribute__((constructor)) static void share_slopes(void) {
+    known_slopes =
+        mmap(NULL, KNOWN_SLOPES * sizeof *known_slopes, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    if (known_slopes == MAP_FAILED) abort();
+}
+
+static inline uint64_t digest_of(const struct problem *p, int input, const float *weights) {
+    uint64_t digest = orw_digest(&p->reference, sizeof p->reference, (uint64_t)input);
+    digest = orw_digest(p->shape, sizeof p->shape, orw_digest(p->option, sizeof p->option, digest));
+    for (int i = 0; i < p->inputs; i++)
+        digest = orw_digest(p->value[i], (size_t)input_count(p, i) * sizeof(double), digest);
+    return orw_digest(weights, (size_t)p->count * sizeof *weights, digest);
+}
+
+static inline double central_difference(struct problem *p, double *value, const float *weights, double *y) {
+    const double x = *value, h = 1e-4;
+    *value = x + h;
+    const double up = weighted(p, weights, y);
+    *value = x - h;
+    const double down = weighted(p, weights, y);
+    *value = x;
+    return (up - down) / (2 * h);
+}
+
 static inline struct slopes take_slopes(struct problem *p, int input, const float *weights, double *y) {
+    const uint64_t problem = digest_of(p, input, weights);
     const int count = input_count(p, input), every = count / 150 + 1;
     struct slopes s = {0, malloc((size_t)count * sizeof(int)), malloc((size_t)count * sizeof(double))};
     orw_stream steps = orw_stream_open(11, ORW_PURPOSE_TEST, 0, (uint32_t)input);
     for (int j = 0; j < count;
          j += 1 + (int)orw_stream_below(&steps, 2 * (uint32_t)every - 1)) { /* regular steps would miss channels */
-        const double x = p->value[input][j], h = 1e-4;
-        p->value[input][j] = x + h;
-        const double up = weighted(p, weights, y);
-        p->value[input][j] = x - h;
-        const double down = weighted(p, weights, y);
-        p->value[input][j] = x;
+        const uint64_t question = orw_digest(&j, sizeof j, problem);
+        struct known_slope *known = &known_slopes[question % KNOWN_SLOPES];
+        if (known->question != question)
+            *known = (struct known_slope){question, central_difference(p, &p->value[input][j], weights, y)};
         s.at[s.count] = j;
-        s.slope[s.count++] = (up - down) / (2 * h);
+        s.slope[s.count++] = known->slope;
     }
     return s;
 }

@@ -17,10 +17,15 @@ typedef struct layer {
     float *y, *dx, *dw;
 } layer;
 
-static float *draw(int count, uint32_t which) {
+static float *room(int count) {
     float *x = malloc((size_t)count * sizeof *x);
-    orw_stream stream = orw_stream_open(9, ORW_PURPOSE_TEST, 0, which);
     if (!x) abort();
+    return x;
+}
+
+static float *draw(int count, uint32_t which) {
+    float *x = room(count);
+    orw_stream stream = orw_stream_open(9, ORW_PURPOSE_TEST, 0, which);
     orw_stream_normals(&stream, x, (size_t)count);
     return x;
 }
@@ -76,17 +81,8 @@ static double largest_error(const layer *l, bool direct) {
 
 static void check(int images, int rows, int inputs, int outputs) {
     const int xs = images * rows * inputs, ys = images * rows * outputs;
-    layer l = {images,
-               rows,
-               inputs,
-               outputs,
-               draw(xs, 0),
-               draw(inputs * outputs, 1),
-               draw(outputs, 2),
-               draw(ys, 3),
-               draw(ys, 4),
-               draw(xs, 5),
-               draw(inputs * outputs, 6)};
+    layer l = {images,           rows,        inputs,   outputs,  draw(xs, 0),           draw(inputs * outputs, 1),
+               draw(outputs, 2), draw(ys, 3), room(ys), room(xs), room(inputs * outputs)};
     orw_tape *tape = NULL;
     bool good = orw_tape_create(&tape) == ORW_OK;
     for (int direct = 0; direct < 2; direct++) {
@@ -95,7 +91,7 @@ static void check(int images, int rows, int inputs, int outputs) {
         ok(error < 1, "%d x %d rows of %d to %d, %s gradients: right (%.1f)", images, rows, inputs, outputs,
            direct ? "the caller's" : "new", error);
     }
-    float *all = draw(ys, 7), *dx = draw(xs, 8);
+    float *all = room(ys), *dx = room(xs);
     memcpy(all, l.y, (size_t)ys * sizeof *all);
     memcpy(dx, l.dx, (size_t)xs * sizeof *dx);
     good = good && run(&l, tape, 1, true);
