@@ -20,7 +20,7 @@ whole_numbers "FAULTS=$wanted" "JOBS=$jobs" "SEED=$seed"
 take_folder "${FAULTS_DIR:-}"
 ${CC:-cc} -shared -fPIC -O1 -D_GNU_SOURCE -o "$work/fault.so" tests/fault.c -ldl || exit 2
 
-small_run model.fold=2 pretrain.updates=4 classifier_a.updates=4 classifier_b.updates=4 finetune.rounds=2 evaluate.every=2 policies.every=2
+small_run finetune.rounds=2 evaluate.every=2 policies.every=2
 # start OUT [VARIABLE=VALUE...]: a run, with these in its environment; what it says goes to OUT.log.
 start() {
     local out=$1

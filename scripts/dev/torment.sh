@@ -35,10 +35,10 @@ fail() {
 # small_run KEY=VALUE...: into $config and $settings, networks as small as they can be, that save everything that there is to save, all the time.
 small_run() {
     local setting
-    config=$(tests/smoke "$work/smoke") || exit 2
+    config=$(tests/smoke "$work/smoke" tiny) || exit 2
     settings=()
-    for setting in pretrain.batch=16 classifier_a.batch=16 classifier_b.batch=16 classifier_a.channels=8 classifier_b.channels=8 \
-        classifier_a.depth=1 classifier_b.depth=1 finetune.batch=16 evaluate.count=16 checkpoint.updates=2 checkpoint.rounds=1 \
+    for setting in pretrain.batch=16 classifier_a.batch=16 classifier_b.batch=16 \
+        finetune.batch=16 evaluate.count=16 checkpoint.updates=2 checkpoint.rounds=1 \
         samples.every=2 sweep.orw=0.3 sweep.offline= "$@"; do
         settings+=(--set "$setting")
     done

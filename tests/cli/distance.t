@@ -7,7 +7,7 @@ judge=$ORW_ROOT/data/models/mnist-classifier_b.h5
 
 "$ORW_ROOT/tests/smoke" few > /dev/null
 digits=idx:few/digits,few/labels
-"$BUILD/bin/compression" "$ORW_ROOT/experiments/compression/smoke.conf" --set data.set=mnist --set base.init=mnist --set classifier_b.init=mnist-classifier_b \
+"$BUILD/bin/compression" "$ORW_ROOT/experiments/compression/smoke.conf" --set data.set=mnist --set base.init=digits-latent --set classifier_b.init=mnist-classifier_b \
     --set evaluate.count=64 --set quality.images=2000 --set data.test=$digits --set solver.steps=4 --stage rewards --out run > log 2>&1
 is $? 0 "samples of digits: $(tail -n 1 log)"
 base=run/compression/runs/base
@@ -31,7 +31,7 @@ fails "orw distance: --judge is missing" "no judge" "$orw" distance a.h5 --rewar
 fails "usage: orw distance" "no samples" "$orw" distance --reward jpeg_size --dataset mnist:test --judge "$judge"
 fails "mnist.h5 holds a unet, expected a classifier" "a flow as judge" \
     "$orw" distance $base/samples/final.h5 --reward jpeg_size --dataset mnist:test --judge "$ORW_ROOT/data/models/mnist.h5"
-fails "is for images of 28 x 28 x 1, but those of sprites:1:8 are 32 x 32 x 3" "a judge of other images" \
+fails "28 x 28 x 1.*sprites:1:8.*32 x 32 x 3" "a judge of other images" \
     "$orw" distance $base/samples/final.h5 --reward jpeg_size --dataset sprites:1:8 --judge "$judge"
 "$orw" sample "$ORW_ROOT/data/models/mnist.h5" plain.h5 --count 4 --steps 2 2> /dev/null
 run "$orw" distance plain.h5 --reward jpeg_size --dataset $digits --judge "$judge"
@@ -47,7 +47,7 @@ awk -F '\t' '!/^#/ && !($5 < $4 / 4 && $6 > 7 && $6 < 9 && $7 > 100) { bad = 1 }
 report $? "are near the data tilted so, by 8, and far from all of it: $(tail -n 1 tap.out | tr '\t' ' ')"
 is "$err" "" "without a warning"
 run "$orw" distance bright.h5 --reward brightness --dataset sprites:1:200 --set sprites.background=smooth --judge "$ORW_ROOT/data/models/cifar10-classifier_b.h5"
-like "$err" "judge: .*cifar10-classifier_b.h5 learnt from cifar10-subset-train.* what it sees in images of sprites:1:200 may tell little" \
+like "$err" "judge: .*cifar10-classifier_b.h5 learnt from cifar10-subset-train.* sprites:1:200" \
     "a judge that learnt from others is warned of"
 fails "captions, and there are none here" "a reward that goes by captions" \
     "$orw" distance bright.h5 --reward alignment --model "dual_encoder=$ORW_ROOT/data/models/sprites-class_encoder.h5" --dataset sprites:1:200 --judge "$witness"

@@ -2,8 +2,8 @@
 . "$ORW_ROOT/tests/tap.sh"
 no_mpi_daemon
 program=$BUILD/bin/finetune
-config=$ORW_ROOT/experiments/finetune/smoke.conf
-small="--set data.size=8 --set model.attention_resolutions=4 --set quality.images=2 --set pretrain.updates=8 --set solver.steps=2
+config=$(tiny_sprites finetune)
+small="--set quality.images=2 --set pretrain.updates=8 --set pretrain.batch=8 --set solver.steps=2
     --set finetune.batch=16 --set finetune.rounds=2 --set evaluate.count=8 --set parallel.shards=2 --set run.offline.method=offline"
 launch=
 go() { # go FOLDER OPTION...: orw at two values of alpha, and offline
@@ -54,10 +54,12 @@ else
 fi
 go judged --set "$cache" --set evaluate.metrics=dino --set "dino.model=$ORW_ROOT/tests/encoder/towers/dinov2" --set dino.images=0
 is "$status $hits" "0 4" "nor does the judge"
-"$ORW_ROOT/tests/smoke" few > /dev/null # fewer test digits for the classifiers
+"$ORW_ROOT/tests/smoke" few > /dev/null # fewer digits; models that are named by their path accept other data
+models=$ORW_ROOT/data/models
 for score in probability logit; do
     "$BUILD/bin/orw" run "$ORW_ROOT/experiments/target_image/quick.conf" --out "$score" --run orw/alpha0-seed1 --set run.seeds=1 --set finetune.rounds=1 \
-        --set evaluate.count=64 --set evaluate.metrics= --set quality.images=100 --set data.test=idx:few/digits,few/labels \
+        --set evaluate.count=64 --set evaluate.metrics= --set quality.images=100 --set data.set=idx:few/digits,few/labels \
+        --set "base.init=$models/digits-latent.h5" --set "classifier_a.init=$models/digits-latent-classifier_a.h5" --set "classifier_b.init=$models/mnist-classifier_b.h5" \
         --set "samples.cache=$PWD/digits" --set "even_digit.score=$score" -v > log 2>&1
 done
 is "$(grep -c 'takes its samples from samples.cache' log)" 1 "nor a reward's own key"

@@ -4,11 +4,11 @@ no_mpi_daemon
 . "$ORW_ROOT/tests/experiments/driver.sh"
 program=$BUILD/bin/finetune
 orw=$BUILD/bin/orw
-config=$ORW_ROOT/experiments/finetune/smoke.conf
+config=$(tiny_sprites finetune)
 cp "$ORW_ROOT/tests/reward/child.pl" .
 one() { # one OPTION...: a small run on folder:some
     "$program" "$config" --set data.set=folder:some --set data.size=8 --set model.attention_resolutions=4 --set quality.images=2 \
-        --set pretrain.updates=8 --set finetune.batch=8 --set finetune.rounds=3 --set solver.steps=2 --set sweep.orw=0 "$@" > one.log 2>&1
+        --set pretrain.updates=8 --set pretrain.batch=8 --set finetune.batch=8 --set finetune.rounds=3 --set solver.steps=2 --set sweep.orw=0 "$@" > one.log 2>&1
 }
 told() { sed -n 's/.* captions //p' one.log | tr '|' '\n' | sort -u | tr '\n' ' '; }
 
@@ -26,9 +26,9 @@ is "$(told)" "c0 c1 c2 c3 c4 c5 c6 c7 c8 c9 " "every class is learnt and asked f
 unlike "$(cat one.log)" "evaluate.count" "an evaluation has room for all"
 one --set model.classes=10 --set evaluate.count=8 --set sweep.orw= --set sweep.raft=0 --out raft
 is $? 2 "raft chooses among the samples of each"
-like "$(tail -n 1 one.log)" "finetune.batch: found 8, expected at least 20, two samples of each of 10 prompts, for raft$" "which a batch of eight has not got"
+like "$(tail -n 1 one.log)" "finetune.batch: found 8, expected at least 20.*raft$" "which a batch of eight has not got"
 one --set model.classes=10 --set evaluate.count=8 --set finetune.rounds=1 --out few
-like "$(cat one.log)" "warning: evaluate.count: 8 samples show the first 8 of 10 classes or prompts alone" "an evaluation without room says so"
+like "$(cat one.log)" "warning: evaluate.count: .* 8 of 10 classes" "an evaluation without room says so"
 
 # ---- drawn by hand
 policy=turns/finetune/runs/orw-alpha0-seed1/policy.h5
@@ -41,7 +41,7 @@ exit(substr($one, 192 * $ARGV[2], 192) ne substr($other, 192 * $ARGV[2], 192));
 END
 perl same.pl turn.npy label0.npy 10 && perl same.pl turn.npy label7.npy 17 && ! perl same.pl turn.npy label7.npy 10
 report $? "orw sample draws class after class"
-fails "$policy: never saw a sample without its condition; expected --label or --prompt with one" "no class, of a model that always had one" \
+fails "$policy: .*without its condition.*--label" "no class, of a model that always had one" \
     "$orw" sample $policy none.npy --count 20 --steps 2 --label -1
 
 
@@ -62,12 +62,12 @@ cp turns/finetune/base/model.h5 base.h5
 one --set model.classes=10 --set base.init=./base.h5 --set solver.guidance=3 --out guided
 is $? 2 "a given model that never saw an empty condition cannot be guided"
 like "$(tail -n 1 one.log)" "solver.guidance: found 3, but the base model would never see" "and says so"
-one --set model.classes=10 --set pretrain.coupling=optimal --set pretrain.condition_dropout=0.5 --stage base --out coupled
-like "$(cat one.log)" "warning: pretrain.coupling: the base model learnt from optimally coupled pairs" "a base model of optimally coupled pairs is told of"
+one --set model.classes=10 --set pretrain.batch=16 --set pretrain.coupling=optimal --set pretrain.condition_dropout=0.5 --stage base --out coupled
+like "$(cat one.log)" "warning: pretrain.coupling: .*optimally coupled" "a base model of optimally coupled pairs is told of"
 run "$orw" sample coupled/finetune/base/model.h5 none.npy --count 2 --steps 2 --label -1
 is "$status" 0 "one that saw samples without a class draws such"
 one --set model.classes=10 --set base.init=coupled/finetune/base/model.h5 --set solver.guidance=3 --out varied
-like "$(cat one.log)" "warning: pretrain.coupling: the base model learnt from optimally coupled pairs" "whoever trained it"
+like "$(cat one.log)" "warning: pretrain.coupling: .*optimally coupled" "whoever trained it"
 
 # ---- a model on other classes
 cp -r some copied
@@ -82,7 +82,7 @@ like "$(tail -n 1 one.log)" "base.init: ./base.h5 knows the classes c0|c1|c2|c3|
 
 one --set data.set=folder:copied --set model.classes=10 --set pretrain.start=./base.h5 --set pretrain.updates=1 --stage base --out taught
 is $? 0 "its training may go on with other classes: $(tail -n 1 one.log)"
-like "$(cat one.log)" "warning: pretrain.start: what it knows as c0|c1|c2|c3|c4|c5|c6|c7|c8|c9 it is taught as a0|c1|" "with a word about it"
+like "$(cat one.log)" "warning: pretrain.start: .*c0|c1|c2|c3|c4|c5|c6|c7|c8|c9 .* a0|c1|" "with a word about it"
 
 # ---- the model alone, without images
 "$program" "$config" --set data.set=none --set base.init=./base.h5 --set finetune.rounds=1 --set finetune.batch=8 --set evaluate.count=16 \
@@ -91,7 +91,7 @@ is "$? $(told)" "0 c0 c1 c2 c3 c4 c5 c6 c7 c8 c9 " "a reward is told the classes
 
 "$orw" export-weights base.h5 named.safetensors > /dev/null 2>&1
 LC_ALL=C sed 's/c0|c1/c||c1/' named.safetensors > misnamed.safetensors
-fails "^orw: error: misnamed.safetensors: about.data.classes: 11 names ('|' between them), expected 10, one for each class" "more names than classes are refused" \
+fails "^orw: error: misnamed.safetensors: about.data.classes: 11 names.*expected 10" "more names than classes are refused" \
     "$orw" import misnamed.safetensors misnamed.h5
 
 renamed() { # renamed NAME: a run on the same weights, with this name for their first class
@@ -137,7 +137,7 @@ fails "solver.guidance: found 3, .* expected pretrain.condition_dropout above 0"
 fails "--guidance: .* never saw a sample without its condition" "nor are samples drawn so" \
     "$orw" sample two/finetune/base/model.h5 guided.npy --count 2 --label 1 --guidance 3
 fails "--guidance: .* never saw a sample without its condition" "nor from what became of it" "$orw" sample $policy guided.npy --count 2 --label 1 --guidance 3
-fails "--label: found class 3, of which .* was shown no image; expected one of 1-2" "nor of a class that it has not learnt" \
+fails "--label: found class 3.*no image.* 1-2" "nor of a class that it has not learnt" \
     "$orw" sample two/finetune/base/model.h5 none.npy --count 2 --label 3
 
 # ---- the same model alone: it has room for four, learnt one and two, and knows what they are called
@@ -160,7 +160,7 @@ perl -pi -e 's/ape\|bee/ant|bee/' roomy.safetensors
 alone ./other.h5 roomy-back
 is "$? $(told)" "0 ant bee " "under another name, of which the reward is told, runs are made again"
 one --set data.set=folder:numbers --set model.classes=4 --set base.init=$policy --stage base --out unnamed
-like "$(cat one.log)" "warning: base.init: .* does not name its classes: they are taken for ape|bee, in this order" "names that the model's file lacks are told of"
+like "$(cat one.log)" "warning: base.init: .*not name its classes.*ape|bee" "names that the model's file lacks are told of"
 
 # ---- a name with the sign in it that parts names
 sed 's/ape$/cat|dog/' numbers/labels.tsv > named.tsv

@@ -14,8 +14,8 @@ fails "quality.images.*1" "one test image" "$program" "$config" --set quality.im
 [ -z "$(find . -name '*.h5')" ]
 report $? "nothing was written"
 
-tiny="--set data.set=sprites --set sprites.count=200 --set pretrain.updates=6 --set classifier_b.updates=10 --set finetune.rounds=2 --set solver.steps=2
-    --set evaluate.every=2 --set checkpoint.rounds=1 --set finetune.batch=16 --set classifier_b.batch=8 --set model.fold=2 --set evaluate.count=16"
+tiny="--set data.set=sprites --set sprites.count=200 --set pretrain.updates=6 --set pretrain.batch=8 --set classifier_b.updates=10 --set finetune.rounds=2 --set solver.steps=2
+    --set evaluate.every=2 --set checkpoint.rounds=1 --set finetune.batch=16 --set classifier_b.batch=8 --set model.fold=4 --set classifier_b.depth=1 --set evaluate.count=16"
 # shellcheck disable=SC2086
 "$program" "$config" $tiny --out one > one.log 2>&1
 is $? 0 "it runs"

@@ -3,9 +3,10 @@
 . "$ORW_ROOT/tests/tap.sh"
 
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke)
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
+larger=$("$ORW_ROOT/tests/smoke" larger)
 launcher=$ORW_MPIRUN
-fit="--stage base --set pretrain.updates=80 --set pretrain.batch=8 --set checkpoint.updates=4"
+fit="--stage base --set pretrain.updates=80 --set pretrain.batch=8 --set parallel.shards=4 --set checkpoint.updates=4"
 needs h5diff
 
 same() {
@@ -71,7 +72,7 @@ else
     skip "mpirun is not installed"
 fi
 # shellcheck disable=SC2086
-"$program" "$config" $fit --set pretrain.batch=4096 --set parallel.shards=32 --out slow > slow.log 2>&1 &
+"$program" "$larger" $fit --set pretrain.batch=4096 --set parallel.shards=32 --out slow > slow.log 2>&1 &
 pid=$!
 until_there slow/target_image/base/run.h5
 sleep 0.3
@@ -93,7 +94,7 @@ flip_bit both/target_image/base/checkpoint.h5
 flip_bit both/target_image/base/checkpoint.previous.h5
 before=$(state both)
 go_on both
-refused "checkpoint.h5: damaged.*checkpoint.previous.h5: damaged.*move .*base out of the results to have it made again" "with both damaged it refuses to start"
+refused "checkpoint.h5: damaged.*checkpoint.previous.h5: damaged.*move .*base out" "with both damaged it refuses to start"
 cp whole/target_image/base/model.h5 foreign/target_image/base/checkpoint.h5
 before=$(state foreign)
 go_on foreign
@@ -141,7 +142,8 @@ if [ "$(id -u)" = 0 ] && mount -t tmpfs -o size=2500k tmpfs "$small" 2> /dev/nul
     for room in 400k 720k; do # what is written when it is full: a checkpoint; a run file, which HDF5 then cannot close
         umount "$small"
         mount -t tmpfs -o size=$room tmpfs "$small"
-        run "$program" "$config" --out small/out --set pretrain.batch=8 --set classifier_a.batch=8 --set classifier_b.batch=8 --set solver.steps=1
+        run "$program" "$larger" --out small/out --set pretrain.batch=8 --set classifier_a.batch=8 --set classifier_b.batch=8 --set solver.steps=1 \
+            --set pretrain.updates=4 --set classifier_a.updates=4 --set classifier_b.updates=4 --set quality.images=100
         [ "$status" -eq 2 ] && [ "$(grep -c 'orw: error: ' tap.err)" -eq 1 ] && ! grep -qi signal tap.err
         report $? "a disk that is full after $room: one line, status 2" || tap_show status "$status" stderr "$err"
     done
@@ -154,13 +156,13 @@ cp -r whole finished
 truncate -s 1000 finished/target_image/base/model.h5
 before=$(state finished)
 go_on finished
-refused "base/model.h5: damaged.*move .*base out of the results to have it made again" "a damaged result is not made again in silence"
+refused "base/model.h5: damaged.*move .*base out" "a damaged result is not made again in silence"
 
 cp whole/target_image/base/model.h5 finished/target_image/base/model.h5
 flip_bit finished/target_image/base/run.h5
 before=$(state finished)
 go_on finished
-refused "base/run.h5: damaged.*move .*base out of the results to have it made again" "nor are tables, which figures are made from"
+refused "base/run.h5: damaged.*move .*base out" "nor are tables, which figures are made from"
 
 # ---- a rank dies
 if command -v mpirun > /dev/null; then

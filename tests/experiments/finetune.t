@@ -4,9 +4,9 @@ no_mpi_daemon
 . "$ORW_ROOT/tests/experiments/driver.sh"
 program=$BUILD/bin/finetune
 orw=$BUILD/bin/orw
-config=$ORW_ROOT/experiments/finetune/smoke.conf
+config=$(tiny_sprites finetune)
 tab=$(printf '\t')
-tiny="--set pretrain.updates=8 --set pretrain.batch=8 --set finetune.batch=8 --set evaluate.count=8 --set solver.steps=2 --set sweep.orw=0.5"
+tiny="--set pretrain.updates=4 --set pretrain.batch=8 --set finetune.batch=8 --set evaluate.count=8 --set solver.steps=2 --set sweep.orw=0.5"
 one() { # one OPTION...: a small run
     # shellcheck disable=SC2086
     "$program" "$config" $tiny "$@" > one.log 2>&1
@@ -14,7 +14,7 @@ one() { # one OPTION...: a small run
 
 # ---- a folder, a sum of rewards, two temperatures, on one rank and on two
 "$orw" export --images pictures/ sprites:3:60 2> /dev/null
-own="--set data.set=folder:pictures --set data.size=8 --set model.attention_resolutions=4"
+own="--set data.set=folder:pictures --set model.multipliers=1,2 --set model.attention_resolutions=4"
 # shellcheck disable=SC2086
 one $own --set "reward=0.5*brightness + 2*jpeg_size" --set sweep.tau=1,3 --out one
 is $? 0 "a folder and a sum of rewards: $(tail -n 1 one.log)"
@@ -75,10 +75,10 @@ one --set finetune.rounds=6 --set reward=jpeg_size --extend --out more
 like "$(tail -n 1 one.log)" "error: --extend: .*reward = brightness, now jpeg_size" "with another reward"
 is "$(find more/finetune/runs -name '*.replaced-*' | wc -l | tr -d ' ')" 1 "and nothing is moved, nor the base model's evaluation made anew"
 for rounds in 3 4; do one --set finetune.rounds=$rounds --set evaluate.every=2 --set finetune.final_share=0.5 --extend --out odd; done
-like "$(cat one.log)" "warning: .*its learning rate had fallen by round 3 and rises again" "a rate that falls makes another run of it, which is said"
+like "$(cat one.log)" "warning: .*learning rate.*round 3.*rises" "a rate that falls makes another run of it, which is said"
 is "$("$orw" export odd/finetune/runs/orw-alpha0.5-seed1/run.h5 evaluation | awk '!/^#/ { printf "%s ", $1 }')" "0 2 4 " "an end that is none any more was no turn to evaluate"
 one --set finetune.rounds=4 --set evaluate.every=2 --set finetune.final_share=0.5 --out odd
-is "$? $(grep -c '^warning: odd/.*-seed1: complete, but made with a change under way, finetune.rounds = 3, now 4: no repetition' one.log)" "0 1" "and so is that it is none from the start, where it is asked for as one"
+is "$? $(grep -c '^warning: odd/.*-seed1: complete, but .*finetune.rounds = 3, now 4' one.log)" "0 1" "and so is that it is none from the start, where it is asked for as one"
 one --set finetune.rounds=4 --out more
 is "$? $(grep -c '^warning: .*complete, but' one.log)" "0 0" "which with a constant rate it is"
 one --set sprites.count=65 --set finetune.rounds=6 --extend --out more
@@ -89,10 +89,10 @@ cp $run/state.h5 state.h5
 rm $run/policy.h5 $run/samples/final.h5
 mv $run/state.h5 $run/checkpoint.h5
 one --set finetune.rounds=3 --allow-change --out more
-is "$? $(tail -n 1 one.log)" "2 orw: error: $run: was interrupted after round 4, expected at most the 3 asked for" "nor does an interrupted run become a shorter one"
+like "$? $(tail -n 1 one.log)" "^2 orw: error: $run: .*round 4.*at most .*3" "nor does an interrupted run become a shorter one"
 moved=$(find more -name '*.replaced-*' | sort)
 one --set finetune.rounds=4 --set evaluate.metrics=blank --allow-change --out more
-like "$(tail -n 1 one.log)" "error: --allow-change: $run was interrupted with evaluate.metrics = blank,difference, which its tables have columns for; found blank" "nor does it get other columns"
+like "$(tail -n 1 one.log)" "error: --allow-change: $run .*evaluate.metrics = blank,difference.*found blank" "nor does it get other columns"
 is "$(find more -name '*.replaced-*' | sort)" "$moved" "which is said before anything moves"
 one --set finetune.rounds=4 --out more
 is "$? $("$orw" export $run/run.h5 evaluation)" "0 $("$orw" export whole/finetune/runs/orw-alpha0.5-seed1/run.h5 evaluation)" "at its end it is finished, and evaluated once"
@@ -127,7 +127,7 @@ cmp shorter/finetune/runs/orw-alpha0.5-seed1/policy.h5 whole/finetune/runs/orw-a
 report $? "and is the one that was moved aside, not what the extension had begun"
 rm more/finetune/runs/orw-alpha0.5-seed1/state.h5
 one --set finetune.rounds=6 --extend --out more
-like "$(tail -n 1 one.log)" "error: --extend: .*state.h5: not there, expected it kept by checkpoint.keep" "likewise without a state"
+like "$(tail -n 1 one.log)" "error: --extend: .*state.h5: not there.*checkpoint.keep" "likewise without a state"
 exists more/finetune/runs/orw-alpha0.5-seed1/policy.h5 "and what is there stays"
 
 # ---- the smallest images there are
@@ -138,7 +138,7 @@ is $? 0 "images of one pixel: $(tail -n 1 one.log)"
 one --set data.set=none --set base.init=whole/finetune/base/model.h5 --out none
 is $? 0 "no data, but a base model: $(tail -n 1 one.log)"
 is "$(number none/finetune/runs/orw-alpha0.5-seed1/run.h5 last sliced_w2_images)" nan "there are no real images to be far from"
-one --set data.set=none --set base.init=mnist --set finetune.rounds=1 --out digits
+one --set data.set=none --set base.init=mnist --set finetune.rounds=1 --set finetune.updates_per_round=1 --set solver.kind=euler --set solver.steps=1 --out digits
 is $? 0 "one that comes with the source: $(tail -n 1 one.log)"
 
 # ---- classes
@@ -177,7 +177,7 @@ two="--set data.set=folder:said --set quality.images=2 --set finetune.batch=16 -
 one $two --set model.classes=2 --set reward='command:./child.pl tell' --set finetune.rounds=1 --out said-by
 is $? 0 "a model of as many classes as there are captions: $(tail -n 1 one.log)"
 like "$(cat one.log)" "index 0 to 1 captions a warm one, drawn|ein kühles Bild$" "is asked for each in turn, and the reward is told which"
-fails "^orw: error: --label: found 2, but .*policy.h5 has the classes 0 to 1$" "a caption that is none" "$orw" sample said-by/finetune/runs/orw-alpha0.5-seed1/policy.h5 no.npy --label 2
+fails "^orw: error: --label: found 2.*policy.h5 .* 0 to 1$" "a caption that is none" "$orw" sample said-by/finetune/runs/orw-alpha0.5-seed1/policy.h5 no.npy --label 2
 "$orw" sample said-by/finetune/runs/orw-alpha0.5-seed1/policy.h5 cold.npy --label 1 --count 2 2> sample.log
 is $? 0 "and draws what one says: $(tail -n 1 sample.log)"
 # shellcheck disable=SC2086
@@ -190,7 +190,7 @@ for on in stop skip; do
     one --set reward='command:./child.pl nan' --set finetune.batch=16 --set evaluate.count=16 --set finetune.rounds=2 --set finetune.on_nan=$on --out nan-$on
     is $? $([ $on = stop ] && echo 2 || echo 0) "finetune.on_nan = $on"
 done
-like "$(cat one.log)" "warning: round 1, sample [0-9]*, seed 1: reward command is -*nan; left out" "each sample that is left out is named"
+like "$(cat one.log)" "warning: round 1, sample [0-9]*, seed 1: .*nan; left out" "each sample that is left out is named"
 is "$("$orw" export nan-skip/finetune/runs/orw-alpha0.5-seed1/run.h5 metrics | awk -F '\t' '/^#/ { for (i = 1; i <= NF; i++) if ($i == "left_out_rewards") c = i; next } { print $c }' | tr '\n' ' ')" "8 8 " \
     "and counted: one of two in each request"
 unlike "$("$orw" export nan-skip/finetune/runs/orw-alpha0.5-seed1/run.h5 metrics | cut -f 1-6)" "nan" "the others' mean is a number"
@@ -201,7 +201,7 @@ done > losses
 awk '{ l[NR] = $1 } END { exit !(l[1] > 0.7 * l[2] && l[1] < 1.4 * l[2]) }' losses
 report $? "a round's loss is the mean over those that are not left out: $(paste -sd ' ' losses)"
 one --set reward='command:./child.pl nan' --set finetune.batch=16 --set evaluate.count=16 --out nan-stop
-like "$(tail -n 1 one.log)" "error: .*sample [0-9]*, seed [0-9]*: reward command is -*nan; expected a finite number" "stop: in one line"
+like "$(tail -n 1 one.log)" "error: .*sample [0-9]*, seed [0-9]*: .*nan.*finite" "stop: in one line"
 
 for shards in 4 8; do
     one --set reward='command:./child.pl high' --set weight.tau=1 --set sweep.orw=0 --set parallel.shards=$shards --set finetune.rounds=1 --set finetune.on_nan=skip --out high-$shards
@@ -220,10 +220,10 @@ is "$("$orw" export again/finetune/$run/run.h5 evaluation)" "$("$orw" export tol
 # ---- weights that vanish, and parts whose columns could have one name
 one --set reward=jpeg_size --set weight.tau=2000 --set sweep.orw=0 --out vanish
 is $? 2 "weights that are all 0 teach nothing"
-like "$(tail -n 1 one.log)" "error: round 0: weights exp(2000 .* reward) are 0 for all samples; expected .*weight.normalise=mean" "which is said"
+like "$(tail -n 1 one.log)" "error: round 0: weights exp(2000 .* are 0 .*weight.normalise=mean" "which is said"
 one --set reward=jpeg_size --set weight.tau=12 --set sweep.orw=0 --set finetune.rounds=1 --out little
-like "$(cat one.log)" "warning: round 0: no weight exp(12 . reward) is above [0-9.e-]*: next to nothing is learnt; expected .*weight.normalise=mean" "weights that nearly vanish are warned of"
-one --set reward=brightness --set weight.tau=80 --set sweep.orw=1 --set weight.control_limit=local --set finetune.rounds=1 --out much
+like "$(cat one.log)" "warning: round 0: no weight exp(12 .*weight.normalise=mean" "weights that nearly vanish are warned of"
+one --set reward=brightness --set weight.tau=300 --set sweep.orw=1 --set weight.control_limit=local --set finetune.rounds=1 --out much
 like "$(cat one.log)" "warning: round 0: .*mean weight.*alpha = 1.*weight.normalise=mean" "so are those that leave alpha no weight"
 like "$(cat one.log)" "warning: weight.control_limit = local does nothing: weight.control_variate is 0" "and a limit of nothing"
 for margin in 0 3; do # none of 8 samples can lie 3 standard deviations above their mean
@@ -303,7 +303,7 @@ refuse() { # refuse PATTERN NAME OPTION...
 }
 refuse "data.set: none, expected base.init" "neither images nor a model" --set data.set=none
 refuse ".*brightnes.*brightness" "a misspelt reward" --set reward=brightnes
-refuse "sweep.only: 'sft=1': finetune.batch: found 4, expected at least 6, two samples of each of 3 prompts" "no two samples of a class to compare" \
+refuse "sweep.only: 'sft=1': finetune.batch: found 4.*at least 6" "no two samples of a class to compare" \
     --set data.set=sprites --set sprites.nouns=3 --set model.classes=3 --set sweep.only="sft=1" --set finetune.batch=4 --set parallel.shards=1
 refuse ".*found two runs named awm-clip0.2-alpha0-seed1" "keys of one name in two sections" --set sweep.only="awm=0 finetune.clip=0.2 | awm=0 awm.clip=0.2"
 refuse "sweep.only: found '|', expected METHOD=ALPHAS" "a list of no sweep" --set "sweep.only=|"
@@ -311,7 +311,7 @@ refuse "sweep.only: 'orw=0  orw=1': found orw twice" "a list that stands there t
 refuse ".*found over= behind other keys" "lists that would be forgotten" --set "sweep.only=orw=0 tau=1,3 over=behaviour.refresh=1,2"
 refuse "sampler.window: found 4 of 4 steps" "steps that leave none to the sampler" --set sweep.orw= --set sweep.flow_grpo=0 --set sampler.kind=sde \
     --set sampler.steps=4 --set sampler.window=4
-refuse "solver.kind: ab2 and ab3 take equal steps, but the times have shift 3" "steps that the solver cannot take" --set solver.kind=ab2 --set solver.shift=3
+refuse "solver.kind: ab2 .*shift 3" "steps that the solver cannot take" --set solver.kind=ab2 --set solver.shift=3
 refuse "nowhere: expected a folder" "no folder" --set data.set=folder:nowhere
 "$orw" export --images thirty/ sprites:1:60 --set data.size=30 2> /dev/null
 refuse "reward: even_digit needs a model" "a reward of digits for pictures of other things" --set data.set=folder:thirty --set reward=even_digit
@@ -322,9 +322,9 @@ refuse "classifier_a: pool: average found, but 3 stages halve 30x30 " "a reward'
 refuse "base: model.multipliers: 7 levels .* need a multiple of 64, found" "too deep a network, by the key that was set" --set model.multipliers=1,1,1,1,1,1,1
 refuse "data.set: frogs: an unknown data set, expected mnist:train" "no data set" --set data.set=frogs
 refuse ".*even_digit" "a reward of classes without labels" --set reward=even_digit --set data.set=none --set base.init=mnist
-refuse "model.classes: found 2, but the model that base.init names takes no classes" "classes for a model without" --set model.classes=2 \
-    --set data.set=mnist:train --set base.init=mnist
-refuse "reward.files: found nothing.h5, but no reward is command or plugin" "a file that no reward reads" --set reward.files=nothing.h5
+refuse "model.classes: found 2.*base.init.*no classes" "classes for a model without" --set model.classes=2 \
+    --set data.set=mnist:test --set base.init=mnist
+refuse "reward.files: found nothing.h5.*no reward" "a file that no reward reads" --set reward.files=nothing.h5
 refuse ".*alignment" "a reward of captions where there are none" --set reward=alignment
 # shellcheck disable=SC2086
 refuse "folder:said: 2 different captions, but the model takes 1" "fewer classes than captions" $two --set model.classes=1

@@ -65,7 +65,7 @@ done
 
 # ---- a complete run, whole
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke)
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
 tiny='--set pretrain.updates=4 --set pretrain.batch=8 --set classifier_a.updates=4 --set classifier_b.updates=4 --set finetune.rounds=2
     --set finetune.batch=8 --set evaluate.count=8 --set sweep.orw=0 --set sweep.offline= --set solver.steps=2'
 result=out/target_image/runs/orw-alpha0-seed1

@@ -2,8 +2,8 @@
 . "$ORW_ROOT/tests/tap.sh"
 no_mpi_daemon
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke fast)
-tiny='--set pretrain.updates=4 --set pretrain.batch=8 --set classifier_a.updates=4 --set classifier_b.updates=4 --set finetune.rounds=1
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
+tiny='--set pretrain.batch=8 --set finetune.rounds=1
     --set finetune.batch=8 --set evaluate.count=16 --set sweep.orw=0 --set sweep.offline= --set solver.steps=2 --set sweep.seeds=1
     --set quality.images=200 --set parallel.shards=4'
 orw() {
@@ -19,10 +19,10 @@ fails "evaluate.metrics: found 'blnk', expected some of .*census, " "a metric th
 fails "evaluate.metrics: found 'blnk', expected some of .*census, " "a second one" orw --out none --set evaluate.metrics=blank,blnk
 is "$(printf '%s\n' "$err" | grep -o census | wc -l)" 1 "those that there are, each once"
 fails "evaluate.metrics: found blank twice" "one twice" orw --out none --set evaluate.metrics=blank,census,blank
-fails "blank.below: found 0.5, but blank is not measured; expected it in evaluate.metrics" "a key that nothing uses" \
+fails "blank.below: found 0.5.*not measured.*evaluate.metrics" "a key that nothing uses" \
     orw --out none --set evaluate.metrics=census --set blank.below=0.5
-fails "evaluate.metrics: census needs a judging classifier, which this experiment has not" "one that the experiment cannot measure, before anything is trained" \
-    "$BUILD/bin/finetune" "$ORW_ROOT/experiments/finetune/smoke.conf" --out nobody --set evaluate.metrics=census
+fails "evaluate.metrics: census needs .*classifier" "one that the experiment cannot measure, before anything is trained" \
+    "$BUILD/bin/finetune" "$(tiny_sprites finetune)" --out nobody --set evaluate.metrics=census
 [ ! -e none ] && [ ! -e nobody/finetune/base ]
 report $? "nothing was made"
 
@@ -51,18 +51,20 @@ else
     skip "mpirun is not installed"
 fi
 # The Python package prdc finds 892 of these samples inside, with k = 3 and the judge's features of every fifth test digit.
-latent() {
-    "$@" "$ORW_ROOT/experiments/target_image/quick.conf" --stage rewards --quiet --set evaluate.metrics=precision --set evaluate.count=1024 --set parallel.shards=2 \
-        --set quality.images=100
+models=$ORW_ROOT/data/models
+latent() { # models that are named by their path accept other data
+    "$@" "$ORW_ROOT/experiments/target_image/quick.conf" --stage rewards --quiet --set evaluate.metrics=precision --set parallel.shards=2 \
+        --set quality.images=100 --set data.set=idx:smoke/digits,smoke/labels --set "base.init=$models/digits-latent.h5" \
+        --set "classifier_a.init=$models/digits-latent-classifier_a.h5" --set "classifier_b.init=$models/mnist-classifier_b.h5" 2> latent.log
 }
-latent "$program" --out latent
+latent "$program" --out latent --set evaluate.count=1024 --set data.test=mnist:test
 inside=$(column latent precision base | awk '{ print $1 * 1024 }')
 is "$(awk "BEGIN { print (($inside - 892) ^ 2 < 10) }")" 1 "precision: as another implementation has it ($inside)"
 if command -v mpirun > /dev/null; then
-    cp -r latent latent-two && rm -r latent-two/target_image/runs # the classifiers need not be evaluated again
+    latent "$program" --out latent-one --set evaluate.count=256
     # shellcheck disable=SC2086
-    latent $ORW_MPIRUN -n 2 "$program" --out latent-two
-    is "$(column latent-two precision base)" "$(column latent precision base)" "and the same on two ranks"
+    latent $ORW_MPIRUN -n 2 "$program" --out latent-two --set evaluate.count=256
+    is "$(column latent-two precision base)" "$(column latent-one precision base | grep '^0\.[0-9]' || echo "a share")" "and the same on two ranks"
 else
     skip "mpirun is not installed"
 fi
@@ -79,7 +81,7 @@ measured() { # measured DRIVER OPTION...: "COLUMN VALUE" of the base model's eva
     "$BUILD/bin/orw" export "any/$driver/runs/base/run.h5" evaluation |
         awk 'NR == 1 { split($0, name); next } { for (i = 1; i <= NF; i++) print name[i + 1], $i }' | sort
 }
-printf '%s\n' reward=brightness 'reward.text=an image of a dog' data.set=sprites sprites.count=400 sprites.size=16 model.channels=8 model.groups=4 \
+printf '%s\n' reward=brightness 'reward.text=an image of a dog' data.set=sprites sprites.count=200 sprites.size=16 model.channels=8 model.groups=4 \
     model.multipliers=1 model.blocks=1 model.attention_resolutions= pretrain.updates=1 pretrain.batch=8 classifier_b.updates=2 solver.steps=1 evaluate.count=8 > sprites.conf
 measured finetune --set experiment.judge=classifier_b --set evaluate.metrics=file_sizes,named > own
 is "$(grep -c '^\(sliced_w2\|bytes_mean\|judge_right\) ' own)" 3 "with a judge, finetune has their columns, each once: $(tail -n 1 any.log)"

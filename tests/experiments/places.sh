@@ -2,8 +2,8 @@
 # places.sh - for tests of what is kept, moved aside and found again: tiny runs, complete or stopped. After tap.sh.
 
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke fast)
-tiny='--set pretrain.updates=4 --set pretrain.batch=8 --set classifier_a.updates=4 --set classifier_b.updates=4 --set finetune.rounds=6
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
+tiny='--set pretrain.batch=8 --set parallel.shards=2 --set finetune.rounds=6
     --set finetune.batch=8 --set evaluate.count=8 --set sweep.orw=0 --set sweep.offline= --set solver.steps=2 --set checkpoint.rounds=1'
 once() { # once OUT OPTION...
     place=$1

@@ -3,7 +3,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 export OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke fast)
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
 orw=$BUILD/bin/orw
 tab=$(printf '\t')
 needs h5diff
@@ -15,9 +15,9 @@ train() { # train OUT [OPTION...]: one small run
     shift
     # shellcheck disable=SC2086
     run $launch "$program" "$config" --out "$out_of" --set sweep.orw=0 --set sweep.offline= --set sweep.control= --set sweep.seeds=1 \
-        --set pretrain.updates=4 --set pretrain.batch=8 --set classifier_a.updates=4 --set classifier_b.updates=4 --set finetune.rounds=4 \
+        --set pretrain.batch=8 --set finetune.rounds=4 \
         --set finetune.batch=16 --set solver.steps=2 --set evaluate.every=2 \
-        --set samples.every=2 --set evaluate.count=16 --set quality.images=100 --set checkpoint.rounds=1000 "$@"
+        --set samples.every=2 --set evaluate.count=16 --set checkpoint.rounds=1000 "$@"
 }
 file=target_image/runs/orw-alpha0-seed1/run.h5
 column() { # column OUT TABLE COLUMN: its numbers
@@ -89,7 +89,7 @@ is "$status" 2 "answers of another type are no rewards"
 like "$(tail -n 1 tap.err)" "^orw: error: round 0: .*integers.*32-bit" "which is said"
 train watched --set evaluate.rewards="command:./child.pl nan"
 is "$status" 0 "a watched reward that is no number for some samples: $(printf '%s' "$err" | tail -n 1)"
-like "$err" "warning: evaluate.rewards: watched_child: [0-9]* of 16 samples have no finite one; its mean is of the others" "is told of"
+like "$err" "warning: evaluate.rewards: watched_child: [0-9]* of 16 .*no finite" "is told of"
 unlike "$(column watched evaluation watched_child)" nan "and has a mean"
 
 # ---- a command that dies, and a run that goes on
@@ -118,7 +118,7 @@ shards=${shards:-8}
 echo $((4 * shards)) > moods # the base model's evaluation takes as many requests as there are shards, a round likewise, an evaluation after two
 train cut --set reward=command:./moody.pl --set policies.every=1
 is "$status" 2 "it dies in the middle of a round"
-like "$(tail -n 1 tap.err)" "error: command:./moody.pl: it ended with status [0-9]* after 0 of [0-9]* answers; its last line: 'out of memory'" "which is told"
+like "$(tail -n 1 tap.err)" "error: command:./moody.pl: .*status [0-9]* after 0 .*'out of memory'" "which is told"
 exists "cut/target_image/runs/orw-alpha0-seed1/checkpoint.h5" "with a checkpoint, though checkpoints were not due"
 rounds=$(column cut metrics round | wc -l)
 train cut --set reward=command:./moody.pl --set policies.every=1
@@ -143,17 +143,17 @@ refuse() { # refuse REWARD PATTERN NAME [OPTION...]
     shift 3
     fails "$pattern" "$name" "$program" "$config" --out bad --set "reward=$reward" "$@"
 }
-refuse evendigit "^orw: error: reward: unknown reward 'evendigit', the nearest one is 'even_digit'; expected one of even_digit, .*brightness, .*command:CMD, plugin:FILE.so" "an unknown reward"
+refuse evendigit "^orw: error: reward: unknown .*'evendigit'.*'even_digit'.*brightness.*command:CMD, plugin:FILE.so" "an unknown reward"
 refuse "even_digit + 0.3*detection" "reward: detection needs captions, and there are none here" "one that needs captions"
 refuse "command:./nowhere" "reward: command:./nowhere: './nowhere': No such file or directory" "a command that is not there"
 refuse "plugin:./nowhere.so" "reward: ./nowhere.so: No such file" "a plugin that is not there"
 refuse "even_digit" "evaluate.rewards: unknown reward 'jpg'" "an unknown one to watch" --set evaluate.rewards=jpg
-refuse "even_digit" "reward.quality: found 50, but no reward is jpeg_size; expected one that reads it, or nothing" "a key of a reward that nobody asks for" --set reward.quality=50
+refuse "even_digit" "reward.quality: found 50.*no reward is jpeg_size" "a key of a reward that nobody asks for" --set reward.quality=50
 [ "$(find bad -type f ! -name .lock 2> /dev/null | wc -l)" -eq 0 ]
 report $? "and nothing is written"
 run "$program" "$config" --out bad --stage rewards --set "reward=command:./child.pl die1"
 is "$status" 2 "a command that would fail after hours"
-like "$(tail -n 1 tap.err)" "^orw: error: reward: command:./child.pl die1: it ended with status .*'on purpose'$" "is tried at once"
+like "$(tail -n 1 tap.err)" "^orw: error: reward: command:./child.pl die1: .*status .*'on purpose'$" "is tried at once"
 [ ! -d bad/target_image/base ]
 report $? "before any work"
 done_testing

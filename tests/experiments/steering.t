@@ -8,7 +8,7 @@ driver steering reward.text
 sprites="--set data.set=sprites --set sprites.count=200"
 # shellcheck disable=SC2086
 {
-    fails "dgo.*no noun known here, the nearest one is 'dog'" "a misspelt noun" "$program" "$config" $sprites \
+    fails "dgo.*no noun.*nearest.*'dog'" "a misspelt noun" "$program" "$config" $sprites \
         --set "reward.text=an image of a dgo"
     fails "'laptop' is no noun known here" "a class that the data lack" "$program" "$config" $sprites --set sprites.nouns=3 \
         --set "reward.text=an image of a laptop"
@@ -22,7 +22,7 @@ fails "nowhere" "CIFAR-10 where it is not" "$program" "$config" --set data.set=c
 report $? "nothing was written"
 
 tiny="$sprites --set sprites.nouns=4 --set sprites.size=16 --set pretrain.updates=20 --set classifier_b.updates=60 --set class_encoder.updates=20
-    --set finetune.rounds=2 --set checkpoint.rounds=1"
+    --set finetune.rounds=2 --set checkpoint.rounds=1 --set model.fold=2 --set pretrain.batch=16 --set finetune.batch=16 --set solver.steps=2"
 # shellcheck disable=SC2086
 "$program" "$config" $tiny --out one > one.log 2>&1
 is $? 0 "it runs"

@@ -60,8 +60,8 @@ fails "train-" "another data set's file" "$program" "$config" --set data.directo
 report $? "nothing was begun with bad data"
 
 # A second program in the same directory is refused while the first works.
-config=$("$ORW_ROOT/tests/smoke" smoke fast)
-"$program" "$config" --out shared --set sweep.orw=0 --set sweep.offline= > first.log 2>&1 &
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
+"$program" "$config" --out shared --set pretrain.updates=60 --set sweep.orw=0 --set sweep.offline= > first.log 2>&1 &
 first=$!
 tries=0
 while [ ! -e shared/target_image/base/run.h5 ] && [ $tries -lt 1000 ]; do sleep 0.02; tries=$((tries + 1)); done

@@ -1,13 +1,13 @@
-# The smoke profile, with fewer updates, on 1 to 4 ranks gives the same models, metrics and samples; a second call does nothing. (Killed
-# runs: chaos.t; the profile as it is: target_image_input.t.)
+# The smoke profile, made smaller, on 1 to 4 ranks gives the same models, metrics and samples; a second call does nothing. (Killed
+# runs: chaos.t.)
 . "$ORW_ROOT/tests/tap.sh"
 
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke)
+config=$("$ORW_ROOT/tests/smoke" smoke fast)
 launcher=$ORW_MPIRUN
 needs h5diff
 command -v mpirun > /dev/null || [ -n "${MPIRUN:-}" ] || skip_all "mpirun is not installed"
-short='--set pretrain.updates=8 --set pretrain.batch=16 --set classifier_a.updates=8 --set classifier_a.batch=16 --set classifier_b.updates=8
+short='--set pretrain.updates=4 --set pretrain.batch=16 --set classifier_a.updates=4 --set classifier_a.batch=16 --set classifier_b.updates=4
     --set classifier_b.batch=16 --set finetune.rounds=2 --set finetune.batch=16 --set evaluate.count=16 --set solver.steps=2 --set quality.images=100'
 
 # same A B NAME: A and B hold the same HDF5 files, equal but for timings and provenance.

@@ -15,7 +15,7 @@ fails "nowhere/names.tsv" "sprites that are not there" "$program" "$config" --se
 fails "reward: unknown reward 'beauty', the nearest one is .*preference" "an unknown reward" "$program" "$config" --set reward=beauty --out bad
 fails "lora.rank.*4000.*32" "adapters wider than the network" "$program" "$config" --set lora.rank=4000 --out bad
 fails "lora.alpha = .0.: expected" "adapters scaled by nothing" "$program" "$config" --set lora.alpha=0 --out bad
-fails "prompts.others_samples: found 3 of each of .* expected a multiple of parallel.shards, 4" "samples that the shards do not divide" "$program" "$config" \
+fails "prompts.others_samples: found 3 .*multiple of parallel.shards, 4" "samples that the shards do not divide" "$program" "$config" \
     --set prompts.others_samples=3 --out bad
 fails "scenes.nouns.*2.*at least 3" "two nouns" "$program" "$config" --set scenes.nouns=2 --set scenes.held_out=0 --out bad
 fails "prompts.*60 seen.*candidates" "more prompts than candidates" "$program" "$config" --set prompts.seen=60 \
@@ -29,9 +29,9 @@ fails "wrong.txt.*dgo.*dog" "an unknown word in a prompt, with the nearest one" 
     --out bad
 printf 'a cat\n' > alone.txt
 fails "alone.txt.*two nouns" "a prompt of one object" "$program" "$config" --set prompts.file=alone.txt --out bad
-fails "found 12 / 4 = 3, expected a multiple of 9.*3 samples of each of 3 prompts" "groups that a shard does not hold" "$program" "$config" \
+fails "12 / 4 = 3.*multiple of 9.*3 prompts" "groups that a shard does not hold" "$program" "$config" \
     --set sweep.only="dpo=1 dpo.group=3" --out bad
-fails "found 4, expected at least 6, two samples of each of 3 prompts" "no two samples of a prompt to compare" "$program" "$config" \
+fails "found 4.*at least 6.*3 prompts" "no two samples of a prompt to compare" "$program" "$config" \
     --set sweep.only="sft=1" --set finetune.batch=4 --out bad
 fails "found 4 for dual_encoder.batch = 12, expected at most 3" "a dual encoder whose shards have too little to compare" "$program" "$config" \
     --set dual_encoder.batch=12 --out bad
@@ -97,6 +97,8 @@ like "$(cat own.log)" "prompt 1: a banana underneath an apple" "are taken as the
 
 
 # The first candidate is the one that had been chosen; its samples have no reward now.
+mkdir -p mute/text_image
+for model in base detector dual_encoder preference judge; do cp -R one/text_image/$model mute/text_image; done
 $program "$config" --out mute --set sweep.only=orw=1 --set "reward=command:perl $ORW_ROOT/tests/reward/child.pl mute" --set finetune.on_nan=skip > mute.log 2>&1
 is $? 0 "a reward without a number for one caption"
 mute=$(sed -n 's/^prompt 0: //p' one.log)

@@ -4,7 +4,7 @@ no_mpi_daemon
 
 program=$BUILD/bin/theory
 config=$ORW_ROOT/experiments/theory/smoke.conf
-short="--set theory.tests=T2 --set pretrain.updates=800 --set theory.samples=2048 --set theory.draws=12 --set theory.rounds=1"
+short="--set theory.tests=T2 --set pretrain.updates=200 --set pretrain.batch=128 --set theory.batch=128 --set theory.samples=2048 --set theory.draws=12 --set theory.rounds=1"
 
 fails "theory.seeds.*1 seeds" "one seed" "$program" "$config" --set theory.seeds=1
 fails "theory.tests.*T9" "a test that does not exist" "$program" "$config" --set theory.tests=T1,T9
@@ -103,7 +103,7 @@ is "$? $(ls -d one/theory/results*)" "$(grep -c FAIL moved.tsv | sed 's/[1-9][0-
 one/theory/results.replaced-1" "from results nothing goes on"
 # shellcheck disable=SC2086
 fails "one/theory/bases/gaussian was made with other settings, and .*/runs/orw-gaussian-linear-alpha0-seed9" "a base of an interrupted run stays" \
-    "$program" "$config" $short --set pretrain.updates=801 --out one
+    "$program" "$config" $short --set pretrain.updates=201 --out one
 is "$(find one -name '*.replaced-*')" one/theory/results.replaced-1 "and nothing is moved"
 
 # Every test, tiny: too little for most verdicts, enough to run all there is.
@@ -147,7 +147,7 @@ fails "tilt.beta: found 1, times weight.tau = 3 that is 3" "a tilt that would sw
 for ranks in 1 2; do
     # shellcheck disable=SC2086
     $ORW_MPIRUN -n $ranks "$program" "$config" $tiny --set theory.tests=T7 --set tilts.methods=sft:1,tilt,control --set tilts.draws=20 --set finetune.rate=0.5 \
-        --out wild$ranks > wild$ranks.tsv 2> wild$ranks.err
+        --set theory.batch=32 --set theory.samples=256 --set pretrain.updates=60 --out wild$ranks > wild$ranks.tsv 2> wild$ranks.err
     like "$(grep -c 'lost: ' wild$ranks.err) $(awk '$1 == "T7" && /control/ && $5 == "gaussian"' wild$ranks.tsv | wc -l)" "^[1-9][0-9]* 1$" \
         "runs that are lost on $ranks: said, and the last method has its row"
 done

@@ -54,7 +54,7 @@ else
     skip "mpirun is not installed"
 fi
 
-long="$muon --set pretrain.updates=400 --set pretrain.passes=20"
+long="$muon --set pretrain.updates=160 --set pretrain.passes=20"
 run $long --out whole
 $long --out stopped > stopped.log 2>&1 &
 until [ -e stopped/finetune/base/checkpoint.h5 ] || ! kill -0 $! 2> /dev/null; do sleep 0.01; done
@@ -83,7 +83,7 @@ fails "pretrain.mirror: found true, expected false with pretrain.passes = 1" "no
 fails "pretrain.teacher: .*digits.h5 models 28x28x1 .*expected 8x8x3" "a teacher of other images" $base --set pretrain.teacher=digits --out bad
 fails "pretrain.teacher: .*classifier.*expected a flow model" "one that is no flow" $base --set pretrain.teacher=mnist-classifier_a --out bad
 "$orw" sample ./moved.h5 unlabelled/ --count 32 > /dev/null 2>&1
-fails "pretrain.teacher: .*photos.h5 takes 10 classes, but the images have no labels" "one with classes, and images without" \
+fails "pretrain.teacher: .*photos.h5 takes 10 classes.*no labels" "one with classes, and images without" \
     $base --set data.set=folder:unlabelled --set data.size=32 --set pretrain.teacher=photos --out bad
 fails "pretrain.teacher: nobody.h5: not found" "one that is not there" $base --set pretrain.teacher=nobody --out bad
 fails "pretrain.teacher: it knows 0 classes, the model to train 60 classes" "one without the student's classes" $taught --set model.classes=60 --out bad

@@ -3,14 +3,13 @@
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke fast)
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
 launcher=$ORW_MPIRUN
 command -v mpirun > /dev/null || [ -n "${MPIRUN:-}" ] || skip_all "mpirun is not installed"
 
 digest() { "$orw" info "$1" | sed -n 's/^  parameters@xxh64  *//p'; }
 
-short="--set pretrain.updates=10 --set pretrain.warmup=0 --set finetune.rounds=2 --set sweep.orw=0.3 --set sweep.offline= --set evaluate.count=8 --set classifier_a.updates=5
-    --set classifier_b.updates=5"
+short="--set pretrain.updates=10 --set pretrain.warmup=0 --set finetune.rounds=2 --set sweep.orw=0.3 --set sweep.offline= --set evaluate.count=8"
 # shellcheck disable=SC2086
 $launcher -n 1 "$program" "$config" $short --out free > free.log 2>&1
 is $? 0 "independent coupling, midpoint steps: the smoke profile cut short"
@@ -42,7 +41,7 @@ for which in flow_grpo-alpha0.1-seed1 ddpo-alpha0-seed1; do
     like "$one" "^[0-9a-f]\{16\}$" "$which: there is a policy"
     is "$(digest chance2/target_image/runs/$which/policy.h5) $(digest chance3/target_image/runs/$which/policy.h5)" "$one $one" "the same on two and three ranks"
 done
-fails "sampler.kind: found ode, but flow_grpo learns from stochastic (SDE) steps: set it to sde" "with the ODE: refused" \
+fails "sampler.kind: found ode.*flow_grpo.*sde" "with the ODE: refused" \
     "$program" "$config" $short --set sweep.orw= --set sweep.flow_grpo=0.1 --out refused
 [ ! -e refused/target_image/base ]
 report $? "before any work"

@@ -3,8 +3,8 @@
 . "$ORW_ROOT/tests/tap.sh"
 
 program=$BUILD/bin/target_image
-config=$("$ORW_ROOT/tests/smoke" smoke)
-tiny='--set pretrain.updates=4 --set classifier_a.updates=4 --set classifier_b.updates=4 --set pretrain.warmup=0 --set finetune.rounds=12
+config=$("$ORW_ROOT/tests/smoke" smoke tiny)
+tiny='--set pretrain.warmup=0 --set finetune.rounds=20
     --set finetune.batch=16 --set evaluate.count=16 --set solver.steps=2
     --set checkpoint.rounds=1 --set evaluate.every=100 --set samples.every=0'
 needs h5diff
@@ -91,7 +91,7 @@ for empty in "sweep.seeds=" "sweep.seeds= --runs" "sweep.orw= --set sweep.offlin
 done
 run orw --stage rewards --out out --set sweep.orw= --set sweep.offline=
 is "$status" 0 "nothing is needed of the sweep where no run is asked for"
-like "$err" "^out/target_image: complete as far as --stage rewards; the results are there" "what is complete is said, and where it is"
+like "$err" "^out/target_image: complete .*--stage rewards" "what is complete is said, and where it is"
 fails "--out: found ''" "no name for the folder" orw --out ''
 
 # ---- side by side

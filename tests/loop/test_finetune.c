@@ -38,7 +38,7 @@ static const char *const settings[] = {"parallel.shards=6",
                                        "evaluate.every=30",
                                        "evaluate.count=96",
                                        "samples.every=25",
-                                       "checkpoint.rounds=2",
+                                       "checkpoint.rounds=6",
                                        "behaviour.ema=0.5",
                                        NULL};
 
