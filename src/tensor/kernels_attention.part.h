@@ -63,13 +63,16 @@ static void pack_columns(const float *x, size_t step, int rows, int columns, flo
 
 #define LOWEST -3e38f
 
-/* The scores of one vector of keys of a row; where keys end, `filler`. */
-INLINE vector load_scores(const float *scores, int count, float filler) {
-    const vector v = load(scores);
+/* One vector of keys of a row; where keys end, `filler`. */
+INLINE vector fill_up(vector v, int count, float filler) {
     if (count >= WIDTH) return v;
     vector_int inside;
     UNROLL(16) for (int i = 0; i < WIDTH; i++) inside[i] = i < count ? -1 : 0;
     return (vector)((inside & (vector_int)v) | (~inside & (vector_int)broadcast(filler)));
+}
+
+INLINE vector load_scores(const float *scores, int count, float filler) {
+    return fill_up(load(scores), count, filler);
 }
 
 /* One more chunk of keys, blocked: scores become 2^(score - largest so far); sum[row][WIDTH] and largest[row] go on,
@@ -125,7 +128,8 @@ static void softmax_backward(float *scores, float *dp, int rows, int keys, const
         for (int row = 0; row < rows; row++) {
             const int at = k / ORW_BLOCK * plane + row * ORW_BLOCK + k % ORW_BLOCK;
             const vector p = k < keys ? load_scores(scores + at, keys - k, LOWEST) : broadcast(LOWEST);
-            const vector probability = power_of_two(p - log_sum[row]);
+            /* power_of_two never reaches 0. Its least value makes subnormal products, which are slow on Intel CPUs. */
+            const vector probability = fill_up(power_of_two(p - log_sum[row]), keys - k, 0);
             store(scores + at, probability);
             store(dp + at, probability * (load(dp + at) - delta[row]));
         }
