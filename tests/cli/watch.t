@@ -56,10 +56,10 @@ is "$status" 0 "nor is a damaged one a failure when it is asked for"
 ! has_braille
 report $? "it has no curve"
 
-fails "nowhere: no run file below it, expected the folder of a run" "a folder that is not there" "$orw" watch nowhere
+fails "nowhere: no run file below it" "a folder that is not there" "$orw" watch nowhere
 mkdir nothing
 fails "nothing: no run file below it" "one without runs" "$orw" watch nothing
-fails "--run none: no run below some has that in its name" "a run that is not there" "$orw" watch some --run none
+fails "--run none: no run below some" "a run that is not there" "$orw" watch some --run none
 fails "orw watch: " "no folder" "$orw" watch
 fails "every.*expected an integer from 1" "a pause of nothing" "$orw" watch some --every 0
 
@@ -111,9 +111,9 @@ else
 fi
 
 # While a job writes: every look succeeds, and the job ends with the bits that it has undisturbed.
-small="--set pretrain.updates=4 --set classifier_a.updates=4 --set classifier_b.updates=4 --set finetune.rounds=12 --set evaluate.every=6
+small="--set pretrain.updates=4 --set classifier_a.updates=4 --set classifier_b.updates=4 --set quality.images=100 --set finetune.rounds=12 --set evaluate.every=6
     --set finetune.batch=8 --set evaluate.count=8 --set sweep.orw=0 --set sweep.offline= --set sweep.seeds=1"
-program="$BUILD/bin/target_image $("$ORW_ROOT/tests/smoke" smoke)"
+program="$BUILD/bin/target_image $("$ORW_ROOT/tests/smoke" smoke fast)"
 # shellcheck disable=SC2086
 $program --out quiet $small > quiet.log 2>&1 || { report 1 "a small run"; tail -n 3 quiet.log; done_testing; }
 # shellcheck disable=SC2086

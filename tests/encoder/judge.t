@@ -24,10 +24,11 @@ fails "class 0 is damaged" "a weight too many" "$orw" judge sprites:1:4 --judge 
 fails "none of 5 images is of class" "too few images to learn from" "$orw" probe mnist:test few.json --judge small --count 5
 
 # ---- the metric
+"$ORW_ROOT/tests/smoke" few > /dev/null
 tune() { # tune RANKS OPTION...
     ranks=$1
     shift
-    $ORW_MPIRUN -n "$ranks" "$BUILD/bin/finetune" "$ORW_ROOT/experiments/finetune/smoke.conf" --stage rewards --set data.set=mnist --set pretrain.updates=2 \
+    $ORW_MPIRUN -n "$ranks" "$BUILD/bin/finetune" "$ORW_ROOT/experiments/finetune/smoke.conf" --stage rewards --set data.set=idx:few/digits,few/labels --set data.test=mnist:test --set pretrain.updates=2 \
         --set solver.steps=1 --set evaluate.metrics=dino --set dino.model=small --set dino.probe=digits.json --set dino.class=3 --set dino.images=101 "$@" >> log 2>&1
 }
 evaluation() { "$orw" export "$1/finetune/runs/base/run.h5" evaluation; }

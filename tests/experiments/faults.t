@@ -6,7 +6,7 @@ program=$BUILD/bin/target_image
 config=$("$ORW_ROOT/tests/smoke" smoke tiny)
 larger=$("$ORW_ROOT/tests/smoke" larger)
 launcher=$ORW_MPIRUN
-fit="--stage base --set pretrain.updates=80 --set pretrain.batch=8 --set parallel.shards=4 --set checkpoint.updates=4"
+fit="--stage base --set pretrain.updates=120 --set pretrain.batch=8 --set parallel.shards=4 --set checkpoint.updates=4"
 needs h5diff
 
 same() {
@@ -167,7 +167,7 @@ refused "base/run.h5: damaged.*move .*base out" "nor are tables, which figures a
 # ---- a rank dies
 if command -v mpirun > /dev/null; then
     # shellcheck disable=SC2086
-    timeout 60 $launcher -n 3 "$program" "$config" $fit --out dying > dying.log 2>&1 &
+    timeout 60 $launcher -n 3 "$program" "$config" $fit --set pretrain.updates=2000 --out dying > dying.log 2>&1 &
     pid=$!
     until_there dying/target_image/base/checkpoint.h5
     victim=$(pgrep -f -- "$program $config .*--out dying" | while read -r rank; do

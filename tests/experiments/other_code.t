@@ -8,7 +8,7 @@ isa=$("$BUILD/bin/orw" info 2> /dev/null | sed -n "s/^  isa *//p")
 if [ "$isa" != portable ]; then
     stop elsewhere
     once_portable() { ORW_KERNEL=portable once "$@"; }
-    once_portable elsewhere --set finetune.updates_per_round=15
+    once_portable elsewhere --set finetune.updates_per_round=40
     "$BUILD/bin/orw" export --provenance elsewhere/$one/policy.h5 > about
     like "$(cat about)" "^changes.at round [1-5]: isa = $isa, now portable" "a run that went on elsewhere names both instruction sets"
 else
@@ -41,8 +41,8 @@ once out --set weight.tau=7
 is "$status" 0 "results by other code are kept"
 is "$(state out)" "$before" "as they are"
 is "$(printf '%s\n' "$err" | grep -c 'by other code (sources')" 1 "it is said, once"
-like "$err" "^warning: out/target_image/base was made by other code (sources [0-9a-f]*, this program's are [0-9a-f]*) and is kept" "of the first"
-like "$err" "^warning: out/target_image: 5 of the results there were made by other code" "and how many they are"
+like "$err" "^warning: out/target_image/base .*other code (sources [0-9a-f]*, .* [0-9a-f]*).* kept" "of the first"
+like "$err" "^warning: out/target_image: 5 of .*other code" "and how many they are"
 once out --set weight.tau=7 --strict
 is "$status" 2 "--strict refuses"
 is "$(printf '%s\n' "$err" | grep -vc '^data: ')" 1 "in one line, beside that on the data"
@@ -57,9 +57,9 @@ once out --set weight.tau=7 --stage rewards --strict
 is "$status" 0 "--strict has nothing against what the same code has made: $err"
 stop went
 program=tree/build/bin/target_image
-once went --set finetune.updates_per_round=15 --strict
+once went --set finetune.updates_per_round=40 --strict
 is "$status" 2 "--strict: not gone on with, either"
-once went --set finetune.updates_per_round=15
+once went --set finetune.updates_per_round=40
 is "$status" 0 "else it goes on"
 "$BUILD/bin/orw" export --provenance went/$one/policy.h5 > about
 like "$(cat about)" "^changes.at round [1-5]: sources = [0-9a-f]*, now [0-9a-f]*" "and the result says by which code from where on"

@@ -19,7 +19,7 @@ stop() {
     place=$1
     shift
     # shellcheck disable=SC2086
-    "$program" "$config" $tiny --set finetune.updates_per_round=15 --out "$place" "$@" > stopped.log 2>&1 &
+    "$program" "$config" $tiny --set finetune.updates_per_round=40 --out "$place" "$@" > stopped.log 2>&1 &
     pid=$!
     while [ ! -e "$place/$one/checkpoint.h5" ] && kill -0 $pid 2> /dev/null; do sleep 0.01; done
     kill -USR1 $pid

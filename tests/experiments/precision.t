@@ -27,11 +27,11 @@ unlike "$(identity f32)" "model.precision" "unless it is float32, as in results 
 # shellcheck disable=SC2086
 stop cut $half
 before=$(state cut)
-once cut --set finetune.updates_per_round=15
+once cut --set finetune.updates_per_round=40
 is "$status" 2 "an interrupted run does not go on in float32"
 is "$(state cut)$(moved cut)" "$before" "and nothing was moved or made"
 # shellcheck disable=SC2086
-once cut --set finetune.updates_per_round=15 $half
+once cut --set finetune.updates_per_round=40 $half
 is "$status" 0 "but in its own precision: $err"
 exists "cut/$one/policy.h5" "to its end"
 fails 'model.precision = "f16": expected one of f32|bf16' "a precision that there is not" "$program" "$config" --set model.precision=f16

@@ -8,6 +8,7 @@ if grep -q -e -fsanitize "$BUILD/flags"; then skip_all "a build with sanitizers 
 
 mkdir source
 cp -r "$ORW_ROOT/packaging/debian" source
+sed -i 's/ -z1$/ -z0/' source/debian/rules # compressing takes as long as all else
 run env -C source ORW_SOURCE="$ORW_ROOT" ORW_BUILT="$BUILD" DEB_BUILD_OPTIONS=nostrip dpkg-buildpackage -b --no-sign --no-pre-clean
 is "$status" 0 "dpkg-buildpackage"
 [ "$status" -eq 0 ] || tap_show said "$err"
@@ -31,7 +32,8 @@ is "$status $(grep -c '^ok: ' tap.out)" "0 5" "orw reproduce check: $err"
 cp "$place/usr/share/orw/examples/reward.py" "$place/my folder/mine.py"
 reward=brightness
 [ ! -x /usr/bin/python3 ] || reward=command:./mine.py
-run user orw reproduce --profile smoke --only finetune --np 1 --set sweep.orw=0 --set "reward=$reward" --quiet
+run user orw reproduce --profile smoke --only finetune --np 1 --set sweep.orw=0 --set "reward=$reward" --quiet \
+    --set sprites.count=32 --set pretrain.updates=4 --set finetune.rounds=2 --set solver.steps=1
 is "$status" 0 "orw reproduce, with the reward $reward: $err"
 page="$place/my folder/results/smoke/report.html"
 grep -q '<svg' "$page" && grep -q 'data:image/png' "$page"

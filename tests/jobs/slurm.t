@@ -15,8 +15,8 @@ ORW_WARNING=5
 export OMPI_MCA_mpi_yield_when_idle OMPI_MCA_rmaps_base_oversubscribe ORW_RANKS ORW_WARNING
 config=$ORW_ROOT/experiments/target_image/smoke.conf
 settings='--set pretrain.updates=4 --set pretrain.warmup=0 --set classifier_a.updates=4 --set classifier_b.updates=4
-    --set pretrain.batch=8 --set finetune.batch=8 --set evaluate.count=8 --set finetune.rounds=24 --set checkpoint.rounds=1 --set evaluate.every=100 --set samples.every=0
-    --set sweep.orw=0,0.3 --set sweep.offline='
+    --set pretrain.batch=8 --set finetune.batch=8 --set evaluate.count=8 --set finetune.rounds=40 --set checkpoint.rounds=1 --set evaluate.every=100 --set samples.every=0
+    --set model.fold=2 --set classifier_a.depth=1 --set classifier_b.depth=1 --set quality.images=100 --set solver.steps=2 --set sweep.orw=0,0.3 --set sweep.offline='
 "$ORW_ROOT/tests/smoke" few > /dev/null # every job would read all of MNIST
 settings="$settings --set data.set=idx:$PWD/few/digits,$PWD/few/labels"
 runs=out/target_image/runs
@@ -36,6 +36,7 @@ until_true() { # until_true SECONDS COMMAND...
 # A requeued job would wait for two minutes, so that SLURM is sure that the old one is gone.
 now() { for job in $(squeue -h -r -t PD -o '%A %r' | sed -n 's/ BeginTime$//p'); do scontrol update JobId="$job" StartTime=now 2> /dev/null; done; }
 finished() {
+    sleep 0.3
     now
     [ -z "$(squeue -h)" ]
 }

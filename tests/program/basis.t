@@ -5,7 +5,8 @@
 no_mpi_daemon
 orw=$BUILD/bin/orw
 small() { # small DRIVER: its smoke profile without runs, and shorter
-    sed '/^\[run\]/,$d; s/^\(updates\|rounds\|steps\) = .*/\1 = 2/; s/^\(batch\|count\) = \(32\|64\)$/\1 = 8/; s/^count = [0-9]*00$/count = 100/' "$ORW_ROOT/experiments/$1/smoke.conf"
+    sed '/^\[run\]/,$d; s/^\(updates\|rounds\|steps\) = .*/\1 = 2/; s/^\(batch\|count\) = \(32\|64\)$/\1 = 8/; s/^count = [0-9]*00$/count = 16/
+        s/^multipliers = .*/multipliers = 2/' "$ORW_ROOT/experiments/$1/smoke.conf"
     printf '[run]\nseeds = 1\n'
 }
 group() { # group NAME LINE...
@@ -21,7 +22,9 @@ alike() { # alike DRIVER SETTING ASSIGNMENT...: the run of a group, and the one 
     driver=$1 setting=$2
     shift 2
     for assignment; do set -- "$@" --set "$assignment"; shift; done
-    rm -rf alone
+    rm -rf alone && mkdir -p "alone/$driver"
+    # No group has keys of these readers, whose evaluation takes seconds.
+    [ "$driver" != text_image ] || cp -R out/text_image/detector out/text_image/dual_encoder out/text_image/preference alone/text_image
     { small "$driver" && group plain; } > alone.conf
     "$orw" run alone.conf --out alone --quiet "$@" 2> alone.err
     is "$(ending "out/$driver/runs/$setting-alpha0-seed1")" "$(ending "alone/$driver/runs/orw-alpha0-seed1" || cat alone.err)" "$setting: as by --set"

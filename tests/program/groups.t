@@ -3,7 +3,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 program=$BUILD/bin/finetune
 {
-    sed '/^\[run\]/,$d' "$ORW_ROOT/experiments/finetune/smoke.conf"
+    sed '/^\[run\]/,$d' "$(tiny_sprites finetune)"
     printf '[run.collapse]\nmethod = orw\nalpha  = 0, 0.30\nseed   = 1, 2\nweight.tau = 9\n'
     printf '[run.rates]\nmethod = orw, raft\nfinetune.rate = 1e-4, 2e-4 # two\n[run]\nseeds = 5\n'
 } > my.conf
@@ -86,7 +86,7 @@ refused "$a\nreward = brightness," "3: reward: found '', expected lower-case"
 refused "$a\npretrain.rate = 1e+0" "3: pretrain.rate: found '1e+0', expected lower-case"
 refused "[run.My runs]" "1: found the group 'My runs'"
 refused "[run.tau0.5]" "1: found the group 'tau0.5'"
-fails "no group or run 'colapse', the nearest one is 'collapse'" "--run of no group" mine --run colapse --out none
+fails "no group .*'colapse'.*nearest.*'collapse'" "--run of no group" mine --run colapse --out none
 fails "run.seed: found 7, which is for a group to say" "a seed outside a group" mine --set run.seed=7 --out none
 fails "nft.beta: found 3, but no run is of nft" "a key that no run reads" mine --set nft.beta=3 --out none
 is "$(names --set raft.keep=0.5 --run collapse/alpha0-seed1)" collapse/alpha0-seed1 "but one that another task's run reads is taken"

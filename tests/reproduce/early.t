@@ -4,7 +4,7 @@ needs gnuplot
 digits=$(sed -n 's/^set = /data.set=/p' "$("$ORW_ROOT/tests/smoke" smoke)")
 tiny="--set $digits --set pretrain.updates=2 --set pretrain.batch=8 --set classifier_a.updates=2 --set classifier_b.updates=2
     --set finetune.rounds=1 --set finetune.batch=8 --set evaluate.count=8 --set solver.steps=2 --set quality.images=100 --set sweep.orw=0 --set sweep.offline=
-    --set sweep.seeds=1"
+    --set sweep.seeds=1 --set model.fold=4 --set model.multipliers=1 --set classifier_a.depth=1 --set classifier_b.depth=1"
 here=$PWD
 export BUILD
 reproduce() {

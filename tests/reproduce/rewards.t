@@ -6,7 +6,7 @@ has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes 
 for name in examples include data scripts; do ln -s "$ORW_ROOT/$name" "$name"; done
 # The profile that the pages name, with less to train on.
 mkdir -p experiments/target_image
-sed 's/^updates = 60/updates = 4/; s/^rounds = 4/rounds = 2/; s/^steps = 4/steps = 1/' "$("$ORW_ROOT/tests/smoke" smoke fast)" > experiments/target_image/smoke.conf
+sed 's/^rounds = 4/rounds = 2/; s/^steps = 4/steps = 1/' "$("$ORW_ROOT/tests/smoke" smoke tiny)" > experiments/target_image/smoke.conf
 ln -s "$BUILD" build
 sed -n '/^## Your own reward/,/^## /p' "$ORW_ROOT/README.md" > section
 sed '/^## A text as reward/,/^## /d; /^### A pretrained network/,/^## /d' "$ORW_ROOT/docs/rewards.md" > rewards.md # checked by tests/texts/example.t, and below
