@@ -55,8 +55,6 @@ orw_status orw_score_cached(const orw_sample_set *set, float *part) {
     const orw_batch *batch = set->batch;
     const orw_schedule schedule = orw_comm_size(place->comm) > 1 ? ORW_SCHEDULE_DYNAMIC : ORW_SCHEDULE_STATIC;
     scoring self = {set, orw_score_cache_of(place->config), orw_image_size(set->setup), orw_ledger_scores(set)};
-    const bool shared = set->purpose == ORW_PURPOSE_EVALUATE && batch->round == 0; /* the base model's samples */
-    orw_score_cache_charge_to(self.cache, shared ? 0 : orw_budget_account(place));
     ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
                                                  .plan = &batch->plan,
                                                  .piece = 1,

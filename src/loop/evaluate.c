@@ -6,8 +6,10 @@
 #include <string.h>
 
 #include "finetune.h"
+#include "orw/latent.h"
 #include "orw/local.h"
 #include "orw/private/context.h"
+#include "orw/private/score_cache.h"
 
 /* The columns of every experiment; the values are written for orw_evaluate. */
 #define EVALUATION(_)                                                                                                  \
@@ -91,15 +93,36 @@ static orw_status measure(const orw_evaluation *self, uint64_t seed, const orw_s
     return ORW_OK;
 }
 
+static orw_status take_designs(const orw_finetune_setup *setup, const orw_search *search, int most,
+                               orw_evaluation *self) {
+    self->designs = calloc((size_t)most * orw_image_size(setup), sizeof *self->designs);
+    if (!self->designs) return orw_error(ORW_ERR_SYSTEM, "no memory for %d designs", most);
+    if (self->clock.round == 0)
+        return orw_search_first_designs(setup->place->config, orw_network_columns(setup->network), most, self->designs,
+                                        &self->design_count);
+    self->design_count = orw_search_best_designs(search, most, self->designs);
+    return ORW_OK;
+}
+
 orw_status orw_evaluation_open(const orw_finetune_setup *setup, orw_pace *pace, orw_tape *tape, float *values,
-                               orw_evaluation_clock clock, orw_evaluation *evaluation) {
+                               orw_evaluation_clock clock, const orw_search *search, orw_evaluation *evaluation) {
+    const orw_config *config = setup->place->config;
+    int count = orw_config_int(config, "evaluate.count");
     *evaluation = (orw_evaluation){.policy = {setup->network, values}, .clock = clock};
     orw_pace_begin(pace, "evaluation after round", (int64_t)clock.round);
-    const int count = clock.round > 0 ? orw_search_evaluation_count(setup->place, setup->rewards)
-                                      : orw_config_int(setup->place->config, "evaluate.count");
+    if (search || (orw_score_cache_of(config) && clock.round == 0)) {
+        const int shards = orw_config_int(config, "parallel.shards");
+        ORW_CALL(orw_comm_agree(setup->place->comm, take_designs(setup, search, count, evaluation)));
+        count = (evaluation->design_count + shards - 1) / shards * shards;
+    }
     ORW_CALL(orw_sample_set_open(setup, pace, tape, count, setup->rewards->count, 0, &evaluation->samples));
     orw_sample_set_begin(&evaluation->samples, &evaluation->policy, ORW_PURPOSE_EVALUATE, (int)clock.round);
     return ORW_OK;
+}
+
+void orw_evaluation_close(orw_evaluation *evaluation) {
+    orw_sample_set_close(&evaluation->samples);
+    free(evaluation->designs);
 }
 
 orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, const char *samples_path) {
@@ -114,7 +137,10 @@ orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, cons
     ORW_CALL(
         orw_comm_agree(setup->place->comm, row ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for an evaluation")));
     ORW_CALL(orw_check_clamp(setup));
-    ORW_CALL(orw_draw_samples(set, &sampler, seed, orw_asks_for(setup->place->config, "finetune.clamp")));
+    if (evaluation->designs)
+        ORW_CALL(orw_sample_set_assign(set, evaluation->design_count, evaluation->designs));
+    else
+        ORW_CALL(orw_draw_samples(set, &sampler, seed, orw_asks_for(setup->place->config, "finetune.clamp")));
     ORW_CALL(orw_score_samples(set, seed));
     ORW_CALL(measure(evaluation, seed, &solver, row));
     row[SUSPECT] = orw_is_suspect(setup->rewards, table, row);
@@ -140,11 +166,11 @@ static orw_status evaluate(const orw_finetune_setup *setup, float *values, orw_e
     ORW_CALL(orw_comm_agree(setup->place->comm, orw_tape_create(&tape)));
     pace.save = may_stop ? save_samples : NULL;
     pace.context = &evaluation.samples;
-    orw_status status = orw_evaluation_open(setup, &pace, tape, values, clock, &evaluation);
+    orw_status status = orw_evaluation_open(setup, &pace, tape, values, clock, NULL, &evaluation);
     if (status == ORW_OK && may_stop) status = orw_partial_load(&evaluation.samples);
     if (status == ORW_OK) status = orw_evaluation_run(&evaluation, table, samples_path);
     if (status != ORW_STOPPED && may_stop) orw_partial_remove(setup->place);
-    orw_sample_set_close(&evaluation.samples);
+    orw_evaluation_close(&evaluation);
     return status;
 }
 

@@ -51,18 +51,6 @@ static orw_status evaluate_in_turn(orw_finetune_state *state) {
     return state->round < state->rounds ? stop_if_asked(state) : ORW_OK;
 }
 
-/* The last evaluation leaves calls where it draws scored designs, and a budget may be raised by too few for a round and
- * another evaluation. They go to the final policy's best candidates, which it does not learn from. */
-static orw_status spend_rest(orw_finetune_state *state) {
-    orw_search_end_evaluations(state->search);
-    for (int before = -1; before != orw_search_calls_left(state->search) && orw_search_calls_left(state->search) > 0;) {
-        before = orw_search_calls_left(state->search);
-        ORW_CALL(orw_finetune_draw(state));
-        ORW_CALL(orw_finetune_score(state));
-    }
-    return ORW_OK;
-}
-
 static orw_status loop(orw_finetune_state *state) {
     orw_progress progress;
     char note[64], what[256];
@@ -86,7 +74,6 @@ static orw_status loop(orw_finetune_state *state) {
     }
     orw_progress_end(&progress);
     if (!state->search) return ORW_OK;
-    ORW_CALL(spend_rest(state));
     return orw_comm_agree(state->comm, orw_search_finish(state->search, state->work.about));
 }
 

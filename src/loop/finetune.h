@@ -89,10 +89,14 @@ typedef struct orw_evaluation {
     orw_field policy;
     orw_evaluation_clock clock;
     orw_sample_set samples;
+    int design_count;
+    float *designs; /* of a search, which take the place of drawn samples; NULL: none */
 } orw_evaluation;
-/* Borrows pace and tape; close `samples` after a failure too. Then as orw_evaluate. Collective. */
+/* Borrows pace and tape; close it after a failure too. Then as orw_evaluate. A budget pays for no evaluation, so there
+ * it measures the first designs, or after a round the best ones of `search`. Collective. */
 orw_status orw_evaluation_open(const orw_finetune_setup *setup, orw_pace *pace, orw_tape *tape, float *values,
-                               orw_evaluation_clock clock, orw_evaluation *evaluation);
+                               orw_evaluation_clock clock, const orw_search *search, orw_evaluation *evaluation);
+void orw_evaluation_close(orw_evaluation *evaluation);
 orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, const char *samples_path);
 
 orw_status orw_choose_sampler(const orw_finetune_setup *setup, orw_sampler *sampler); /* of a round's samples */
@@ -168,6 +172,7 @@ typedef struct orw_finetune_state {
     int64_t in_pieces;         /* 0: the run was begun by a version that took whole shards, and keeps its bits */
     orw_sample_set samples;    /* of the round */
     orw_batch *batch;          /* theirs */
+    int distinct;              /* the first so many of them; a search fills the rest with copies */
     orw_sample_set *at_work;   /* these or an evaluation's, while a checkpoint would have to hold them; else NULL */
     bool resumes;              /* saved samples have yet to be loaded */
     orw_minibatch *minibatch;  /* NULL: an update takes the whole batch */

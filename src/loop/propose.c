@@ -19,41 +19,42 @@ orw_status orw_proposals_open(orw_finetune_state *state) {
                                &state->candidates);
 }
 
-orw_status orw_proposals_draw(orw_finetune_state *state) {
-    orw_sample_set *samples = &state->samples, *candidates = &state->candidates;
-    const int batch = state->batch->plan.batch;
-    orw_status status = ORW_OK;
-    if (orw_samples_done(samples, ORW_ROW_DRAWN) == batch) return ORW_OK; /* from a checkpoint */
-    orw_pace_begin(candidates->pace, "round", state->round + 1);
-    orw_sample_set_begin(candidates, samples->policy, ORW_PURPOSE_DRAW, (int)state->round);
-    ORW_CALL(orw_draw_samples(candidates, &state->sampler, state->setup->seed, false));
-    if (orw_comm_rank(state->comm) == 0)
-        status = orw_search_propose(state->search, (int)state->round, orw_sample_at(candidates, 0),
-                                    orw_sample_at(samples, 0));
-    ORW_CALL(orw_comm_agree(state->comm, status));
-    const int64_t evaluations = orw_draw_evaluations(candidates) / batch;
-    for (int i = 0; i < batch; i++) {
-        orw_ledger_row(samples, ORW_ROW_DRAWN)[i] = 1;
-        orw_ledger_row(samples, ORW_ROW_EVALUATIONS)[i] = (float)evaluations;
-    }
-    return orw_pool_broadcast(samples->x1);
+static orw_status propose(orw_finetune_state *state) {
+    const size_t batch = (size_t)state->batch->plan.batch;
+    ORW_LOCAL(orw_free) float *designs = calloc(batch * orw_image_size(state->setup), sizeof *designs);
+    ORW_CALL(
+        orw_comm_agree(state->comm, designs ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %zu designs", batch)));
+    ORW_CALL(orw_search_propose(state->search, (int)state->round, orw_sample_at(&state->candidates, 0), designs,
+                                &state->distinct));
+    const int count = state->distinct ? state->distinct : orw_search_best_designs(state->search, 1, designs);
+    return orw_sample_set_assign(&state->samples, count, designs);
 }
 
-orw_status orw_proposals_observe(orw_finetune_state *state, const orw_sample_set *scored) {
-    const orw_batch *batch = scored->batch;
-    const size_t size = orw_image_size(state->setup);
-    const bool in_round = scored->purpose == ORW_PURPOSE_DRAW && state->round < state->rounds;
-    ORW_LOCAL(orw_free) float *designs = calloc((size_t)batch->plan.batch * (size + 1), sizeof *designs);
-    if (!designs) return orw_error(ORW_ERR_SYSTEM, "no memory for %d designs", batch->plan.batch);
-    float *rewards = designs + (size_t)batch->plan.batch * size;
-    int count = 0;
-    for (int i = 0; i < batch->plan.batch; i++) {
-        const float *design = orw_pool_rows(scored->decoded) + (size_t)i * size;
-        if (batch->left_out[i] || !orw_all_finite(design, size)) continue;
-        memcpy(designs + (size_t)count * size, design, size * sizeof *design);
-        rewards[count++] = orw_rewards_sum(state->setup->rewards, batch->part + (ptrdiff_t)i * batch->parts);
-    }
-    return orw_search_observe(state->search, state->round + in_round, count, designs, rewards);
+/* The checkpoint comes before the calls, so that a run which is killed scores these designs and no others, on any
+ * machine. */
+orw_status orw_proposals_draw(orw_finetune_state *state) {
+    orw_sample_set *candidates = &state->candidates;
+    const int batch = state->batch->plan.batch;
+    orw_pace_begin(candidates->pace, "round", state->round + 1);
+    orw_sample_set_begin(candidates, state->samples.policy, ORW_PURPOSE_DRAW, (int)state->round);
+    ORW_CALL(orw_draw_samples(candidates, &state->sampler, state->setup->seed, false));
+    ORW_CALL(propose(state));
+    const int64_t evaluations = orw_draw_evaluations(candidates) / batch;
+    for (int i = 0; i < batch; i++) orw_ledger_row(&state->samples, ORW_ROW_EVALUATIONS)[i] = (float)evaluations;
+    return orw_finetune_checkpoint(state, false);
+}
+
+static orw_status observe(orw_finetune_state *state) {
+    const orw_batch *batch = state->batch;
+    ORW_LOCAL(orw_free) float *rewards = calloc((size_t)batch->plan.batch, sizeof *rewards);
+    if (!rewards) return orw_error(ORW_ERR_SYSTEM, "no memory for %d rewards", batch->plan.batch);
+    for (int i = 0; i < state->distinct; i++) /* in batch->reward, a failure has the worst reward */
+        rewards[i] = orw_rewards_sum(state->setup->rewards, batch->part + (ptrdiff_t)i * batch->parts);
+    return orw_search_observe(state->search, (int)state->round, state->distinct, rewards);
+}
+
+orw_status orw_proposals_observe(orw_finetune_state *state) {
+    return orw_comm_agree(state->comm, observe(state));
 }
 
 orw_status orw_proposals_plan(orw_finetune_state *state) {
@@ -65,6 +66,5 @@ orw_status orw_proposals_plan(orw_finetune_state *state) {
 orw_status orw_proposals_restore(orw_finetune_state *state) {
     ORW_CALL(orw_comm_agree(state->comm, orw_search_restore(state->search, state->round)));
     state->rounds = (int)state->round + orw_search_rounds_left(state->search, state->round);
-    if (state->sums.updates > 0 && state->rounds == state->round) state->rounds++; /* its calls are made already */
     return ORW_OK;
 }

@@ -4,7 +4,6 @@
 
 #include "adapt.h"
 #include "best.h"
-#include "propose.h"
 #include "tables.h"
 
 /* Shrinking samples with a rising reward: a solver with too few steps, or a reward that is fooled. Said once. */
@@ -86,23 +85,21 @@ static orw_status evaluate_policy(orw_finetune_state *state) {
     char path[ORW_PATH];
     orw_evaluation evaluation;
     ORW_CALL(orw_place_path(state->setup->place, "samples/final.h5", path, sizeof path));
-    orw_status status =
-        orw_evaluation_open(state->setup, &state->pace, state->side, state->behaviour.average, clock, &evaluation);
+    orw_status status = orw_evaluation_open(state->setup, &state->pace, state->side, state->behaviour.average, clock,
+                                            state->search, &evaluation);
     orw_best_give(state, &evaluation.samples);
     if (status == ORW_OK) status = orw_finetune_resume_samples(state, &evaluation.samples);
     if (status == ORW_OK)
         status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);
-    if (status == ORW_OK && state->search) status = orw_proposals_observe(state, &evaluation.samples);
     status = orw_comm_agree(state->comm, status);
     if (status != ORW_OK) status = orw_finetune_save_on_failure(state, status); /* the round itself is done */
     state->at_work = NULL;
-    orw_sample_set_close(&evaluation.samples);
+    orw_evaluation_close(&evaluation);
     return status;
 }
 
 orw_status orw_finetune_evaluate(orw_finetune_state *state) {
-    /* An archive needs the samples themselves, whose scores are in the cache. */
-    const bool known = state->round == 0 && state->setup->reference_row && !state->search;
+    const bool known = state->round == 0 && state->setup->reference_row;
     ORW_CALL(known ? orw_table_append(state->evaluation, state->setup->reference_row) : evaluate_policy(state));
     orw_finetune_clock(state, ORW_PHASE_EVALUATE);
     ORW_CALL(orw_work_write(&state->work));

@@ -27,9 +27,14 @@ static orw_status with_cache(orw_finetune_state *state, orw_cache_entry entry,
 }
 
 static orw_status draw_batch(orw_finetune_state *state) {
-    if (state->search) return orw_proposals_draw(state);
     return orw_draw_samples(&state->samples, &state->sampler, state->setup->seed,
                             orw_config_bool(state->setup->place->config, "finetune.clamp"));
+}
+
+static orw_status draw_from_policy(orw_finetune_state *state) {
+    state->distinct = state->batch->plan.batch;
+    ORW_CALL(orw_finetune_resume_samples(state, &state->samples));
+    return with_cache(state, ORW_CACHE_SAMPLES, draw_batch);
 }
 
 orw_status orw_finetune_draw(orw_finetune_state *state) {
@@ -37,8 +42,7 @@ orw_status orw_finetune_draw(orw_finetune_state *state) {
     orw_pace_begin(&state->pace, "round", state->round + 1);
     const orw_field *policy = state->behaviour.moved ? &state->behaviour.field : &state->reference;
     orw_sample_set_begin(&state->samples, policy, ORW_PURPOSE_DRAW, (int)state->round);
-    ORW_CALL(orw_finetune_resume_samples(state, &state->samples));
-    ORW_CALL(with_cache(state, ORW_CACHE_SAMPLES, draw_batch));
+    ORW_CALL(state->search ? orw_proposals_draw(state) : draw_from_policy(state));
     orw_finetune_clock(state, ORW_PHASE_SAMPLE);
     return ORW_OK;
 }
@@ -56,7 +60,7 @@ static void warn_of_constants(orw_finetune_state *state) {
             least = fminf(least, batch->part[i * batch->parts + p]);
             most = fmaxf(most, batch->part[i * batch->parts + p]);
         }
-        const int count = batch->plan.batch - batch->left_out_count;
+        const int count = state->distinct - batch->left_out_count;
         if (least != most || count < 2 || state->told_constant[p]) continue;
         state->told_constant[p] = true;
         orw_warn("round %d: %s is %g for all %d samples: nothing can be learnt from a reward while it is constant",
@@ -72,8 +76,8 @@ orw_status orw_finetune_score(orw_finetune_state *state) {
     ORW_CALL(orw_limit_charge(state, state->batch->plan.batch));
     const orw_status status = with_cache(state, ORW_CACHE_SCORES, score_batch);
     if (status != ORW_OK) return orw_finetune_save_on_failure(state, status);
-    if (state->search) ORW_CALL(orw_comm_agree(state->comm, orw_proposals_observe(state, &state->samples)));
-    if (!state->search || state->round == 0) warn_of_constants(state); /* later batches may be filled with copies */
+    if (state->search) ORW_CALL(orw_proposals_observe(state));
+    if (!state->search || state->round == 0) warn_of_constants(state); /* a search's later designs may be alike */
     orw_finetune_clock(state, ORW_PHASE_SCORE);
     return ORW_OK;
 }

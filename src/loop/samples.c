@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "finetune.h"
+#include "orw/latent.h"
 
 static orw_status repeat_conditions(orw_sample_set *set) {
     const orw_conditions *each = &set->setup->conditions;
@@ -66,10 +67,22 @@ void orw_sample_set_close(orw_sample_set *set) {
 
 void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purpose purpose, int round) {
     memset(set->ledger, 0, set->ledger_size * sizeof *set->ledger);
-    set->blanked = false;
+    set->assigned = set->blanked = false;
     set->policy = policy;
     set->purpose = purpose;
     set->batch->round = round;
+}
+
+orw_status orw_sample_set_assign(orw_sample_set *set, int count, const float *designs) {
+    const orw_columns *columns = orw_network_columns(set->setup->network);
+    const orw_batch *batch = set->batch;
+    const size_t size = (size_t)columns->count;
+    for (int i = 0; i < batch->local; i++)
+        memcpy(set->images + (size_t)i * size, designs + (size_t)((batch->start + i) % count) * size,
+               size * sizeof *designs);
+    orw_columns_standardise(columns, batch->local, set->images, batch->x1);
+    set->assigned = true;
+    return orw_pool_gather(set->x1);
 }
 
 bool orw_all_finite(const float *x, size_t count) {

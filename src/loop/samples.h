@@ -35,7 +35,8 @@ typedef struct orw_sample_set {
     /* Each number is set by one rank, and is 0 on the others until it is merged. */
     float *ledger;
     size_t ledger_size;
-    bool blanked; /* samples that are left out may have become zeros */
+    bool assigned; /* `decoded` was set, and x1 is its encoding */
+    bool blanked;  /* samples that are left out may have become zeros */
     /* [count, D] and [count], borrowed, or NULL: those with a finite reward take the place of drawn samples. */
     const float *kept, *kept_reward;
     /* What was drawn: with the place's identity, it tells whether saved samples are these. */
@@ -50,6 +51,9 @@ orw_status orw_sample_set_open(const orw_finetune_setup *setup, orw_pace *pace, 
 void orw_sample_set_close(orw_sample_set *set);
 /* Nothing is done yet. `policy` is borrowed. */
 void orw_sample_set_begin(orw_sample_set *set, const orw_field *policy, orw_purpose purpose, int round);
+/* Where samples are rows: designs[count], over and over, in place of drawn ones. They are scored to the last bit, which
+ * decoding would not give. Collective. */
+orw_status orw_sample_set_assign(orw_sample_set *set, int count, const float *designs);
 /* Sample `first` of the global batch and those after it in its shard, on any rank; their conditions, or NULL. */
 float *orw_sample_at(const orw_sample_set *set, int first);
 const int *orw_sample_conditions(const orw_sample_set *set, int first);

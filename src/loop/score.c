@@ -71,7 +71,7 @@ static float worst_of(const orw_batch *scored) {
 /* The batches of a budget are small, so one may well fail as a whole. */
 static float worst_of_trial(const orw_sample_set *set) {
     const orw_score_list *tried = &orw_context_of(set->setup->place->config)->tried;
-    orw_warn("%s: the reward failed on all %d samples", set->pace->stage, set->batch->plan.batch);
+    orw_warn("%s: the reward failed on every design", set->pace->stage);
     return worst_of(&(orw_batch){.plan.batch = tried->count, .reward = tried->scores});
 }
 
@@ -86,7 +86,7 @@ orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored) {
     const int count = scored->plan.batch, entries = count / batch->plan.batch, parts = batch->parts;
     /* Samples that are not finite themselves have no score, and nothing can be learnt from them. */
     const float *broken = orw_ledger_row(set, ORW_ROW_BROKEN);
-    if (set->images)
+    if (set->images && !set->assigned)
         ORW_CALL(orw_comm_agree(setup->place->comm,
                                 orw_decode_samples(setup, set->tape, batch->local, batch->x1, &set->images)));
     if (set->decoded) ORW_CALL(orw_pool_gather(set->decoded));

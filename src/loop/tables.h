@@ -10,7 +10,7 @@
     _(samples_scored, "",                                                                                              \
       "samples drawn and scored so far, this round's included; each cost the provenance's scores_per_sample reward "   \
       "calls",                                                                                                         \
-      samples_scored(state) + batch->plan.batch)                                                                       \
+      samples_scored(state) + state->distinct)                                                                         \
     _(evaluations, "", "evaluations of v for drawing and weighing them, summed over samples",                          \
       (double)state->evaluations)                                                                                      \
     _(loss_evaluations, "", "evaluations of v, v_old, v_ref per sample and update, mean over the round's updates",     \

@@ -52,6 +52,19 @@ static orw_status choose_trial(const orw_experiment *self, orw_context *context,
     return ORW_OK;
 }
 
+/* Rows that are only held out of pre-training are designs like the others. */
+static orw_status list_rows(const orw_experiment *self, orw_context *context) {
+    const orw_tabular *test = orw_tabular_of(self->images.test);
+    const bool held_out = test && !*orw_config_text(self->program->config, "data.test");
+    const int count = context->trial.count + (held_out ? test->set.count : 0);
+    const size_t size = sample_size(self), trained = (size_t)context->trial.count * size;
+    context->rows = (orw_score_list){count, calloc((size_t)count * size, sizeof(float)), NULL};
+    if (!context->rows.samples) return orw_error(ORW_ERR_SYSTEM, "no memory for %d rows", count);
+    memcpy(context->rows.samples, context->trial.samples, trained * sizeof(float));
+    if (held_out) memcpy(context->rows.samples + trained, test->rows, (size_t)test->set.count * size * sizeof(float));
+    return ORW_OK;
+}
+
 orw_status orw_scores_open(orw_experiment *self) {
     const orw_config *config = self->program->config;
     orw_context *context = orw_context_of(config);
@@ -62,6 +75,7 @@ orw_status orw_scores_open(orw_experiment *self) {
                          "finetune.calls: found %d, expected 0 unless data.set is a table without data.class",
                          orw_budget_calls(config));
     ORW_CALL(orw_budget_trial_calls(config, &calls));
+    ORW_CALL(list_rows(self, context));
     ORW_CALL(choose_trial(self, context, calls));
     ORW_CALL(orw_rewards_create_cache(ORW_FORMAT("%s/scores", self->program->output), config, sample_size(self),
                                       &context->score_cache));
@@ -138,4 +152,5 @@ void orw_scores_close(orw_experiment *self) {
     orw_score_cache_destroy(&context->score_cache);
     orw_score_list_clear(&context->given);
     orw_score_list_clear(&context->tried);
+    orw_score_list_clear(&context->rows);
 }

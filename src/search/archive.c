@@ -1,4 +1,4 @@
-/* archive.c - scored samples, their ranking, and draws from them. */
+/* archive.c - scored designs, their ranking, and draws from them. */
 #include "archive.h"
 
 #include <math.h>
@@ -6,16 +6,17 @@
 #include <string.h>
 
 void orw_archive_clear(orw_archive *archive) {
-    free(archive->samples);
+    free(archive->designs);
     free(archive->x);
     free(archive->reward);
     free(archive->order);
     *archive = (orw_archive){0};
 }
 
-bool orw_archive_has(const orw_archive *archive, const float *sample) {
-    for (size_t i = 0; i < (size_t)archive->count; i++)
-        if (memcmp(archive->samples + i * archive->size, sample, archive->size * sizeof *sample) == 0) return true;
+bool orw_archive_has(const orw_archive *archive, const float *design) {
+    for (int i = 0; i < archive->count; i++)
+        if (memcmp(orw_archive_design(archive, i), design, (size_t)archive->columns->count * sizeof *design) == 0)
+            return true;
     return false;
 }
 
@@ -29,20 +30,20 @@ static orw_status grow(orw_archive *self) {
     const size_t capacity = 2 * (size_t)self->capacity + 64;
     int *order = reallocarray(self->order, capacity, sizeof *order);
     if (order) self->order = order;
-    if (!order || !resize(&self->samples, capacity * self->size) || !resize(&self->x, capacity * self->D) ||
-        !resize(&self->reward, capacity))
-        return orw_error(ORW_ERR_SYSTEM, "no memory for an archive of %zu samples", capacity);
+    if (!order || !resize(&self->designs, capacity * (size_t)self->columns->count) ||
+        !resize(&self->x, capacity * (size_t)self->columns->varying) || !resize(&self->reward, capacity))
+        return orw_error(ORW_ERR_SYSTEM, "no memory for an archive of %zu designs", capacity);
     self->capacity = (int)capacity;
     return ORW_OK;
 }
 
-orw_status orw_archive_add(orw_archive *archive, const float *sample, const float *x, float reward) {
+orw_status orw_archive_add(orw_archive *archive, const float *design, float reward) {
     if (archive->count == archive->capacity) ORW_CALL(grow(archive));
-    const size_t i = (size_t)archive->count++;
-    memcpy(archive->samples + i * archive->size, sample, archive->size * sizeof *sample);
-    memcpy(archive->x + i * archive->D, x, archive->D * sizeof *x);
+    const int i = archive->count++;
+    memcpy(orw_archive_design(archive, i), design, (size_t)archive->columns->count * sizeof *design);
+    orw_columns_standardise(archive->columns, 1, design, orw_archive_x(archive, i));
     archive->reward[i] = isfinite(reward) ? reward : -INFINITY;
-    archive->order[i] = (int)i;
+    archive->order[i] = i;
     return ORW_OK;
 }
 

@@ -1,28 +1,36 @@
-/* archive.h - private: the distinct samples that a run has scored, in the order of their arrival. Not collective. */
+/* archive.h - private: the distinct designs that a run has scored, in the order of their arrival. Not collective. */
 #ifndef ORW_SEARCH_ARCHIVE_H
 #define ORW_SEARCH_ARCHIVE_H
 
-#include "orw/base.h"
+#include "orw/tabular.h"
 
-/* Begins as zeros, with the two sizes set. */
+/* Begins as zeros, with its columns set. */
 typedef struct orw_archive {
-    size_t size, D; /* numbers of a sample, and of its encoding */
+    const orw_columns *columns; /* borrowed */
     int count, capacity;
     int from_table; /* so many of the first came with their scores */
-    float *samples; /* [count, size], as they were scored */
-    float *x;       /* [count, D] */
+    float *designs; /* [count, columns->count], as they were scored */
+    float *x;       /* [count, columns->varying], encoded */
     float *reward;  /* [count]; -infinity where the reward failed */
     int *order;     /* [count], best first, after orw_archive_sort */
 } orw_archive;
 
+static inline float *orw_archive_design(const orw_archive *archive, int i) {
+    return archive->designs + (size_t)i * (size_t)archive->columns->count;
+}
+
+static inline float *orw_archive_x(const orw_archive *archive, int i) {
+    return archive->x + (size_t)i * (size_t)archive->columns->varying;
+}
+
 void orw_archive_clear(orw_archive *archive);
-bool orw_archive_has(const orw_archive *archive, const float *sample);
-orw_status orw_archive_add(orw_archive *archive, const float *sample, const float *x, float reward);
+bool orw_archive_has(const orw_archive *archive, const float *design);
+orw_status orw_archive_add(orw_archive *archive, const float *design, float reward);
 void orw_archive_sort(orw_archive *archive);
 int orw_archive_scored(const orw_archive *archive); /* how many did not fail */
-/* If sample i is one of more consecutive failures than the calls before them make plausible, their number; else 0. */
+/* If design i is one of more consecutive failures than the calls before them make plausible, their number; else 0. */
 int orw_archive_outage(const orw_archive *archive, int i);
-/* Replay: chosen[count] by systematic sampling with weights exp(-rank / scale). Equal rewards share their weight, and
+/* chosen[count] by systematic sampling with weights exp(-rank / scale). Equal rewards share their weight, and
  * failures have none. The archive is sorted, and `offset` is uniform in (0, 1). */
 void orw_archive_draw(const orw_archive *archive, double scale, double offset, int count, int *chosen);
 /* The same with equal weights, for failures too. */

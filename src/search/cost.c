@@ -4,47 +4,50 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "gaussian_process.h"
 #include "orw/local.h"
 #include "orw/private/context.h"
-#include "screen.h"
 #include "state.h"
+
+enum { MOST_SCORED = 400, TIMED = 1000 };
 
 typedef struct screening {
     orw_archive archive;
-    int count;
-    float *x;
-    double *predicted;
+    const float *designs; /* [TIMED] */
+    double bound[TIMED];
 } screening;
 
 static orw_status screen(void *context, orw_tape *tape, int count) {
-    const screening *self = context;
+    screening *self = context;
+    ORW_LOCAL(orw_gaussian_process_destroy) orw_gaussian_process *process = NULL;
     (void)tape, (void)count;
-    return orw_screen_predict(&self->archive, self->count, self->x, self->predicted);
+    ORW_CALL(orw_gaussian_process_fit(&self->archive, &process));
+    orw_gaussian_process_bounds(process, TIMED, self->designs, self->bound);
+    return ORW_OK;
 }
 
 /* The Gaussian process, on noise, half way through the budget. One rank fits it while the others wait. */
 orw_status orw_search_add_cost(const orw_config *config, const orw_columns *columns) {
-    enum { MOST_SCORED = 400, MOST_CANDIDATES = 1000 };
-    orw_estimator *estimator = orw_context_of(config)->estimator;
-    const double candidates = orw_search_draws(config);
-    const int scored = (int)fmin(orw_budget_calls(config) / 2.0, MOST_SCORED),
-              count = (int)fmin(candidates, MOST_CANDIDATES);
-    const size_t D = (size_t)columns->varying, numbers = (size_t)(count + scored) * D;
-    if (scored == 0 || orw_search_settings_of(config).screen <= 1) return ORW_OK;
-    ORW_LOCAL(orw_free) float *x = calloc(numbers, sizeof *x);
-    ORW_LOCAL(orw_free) double *predicted = calloc((size_t)count, sizeof *predicted);
-    if (!x || !predicted) return orw_error(ORW_ERR_SYSTEM, "no memory for %d candidates", count);
+    const orw_context *context = orw_context_of(config);
+    const orw_search_settings settings = orw_search_settings_of(config);
+    const double draws = orw_search_draws(config);
+    const double candidates = draws * (1 + ORW_MUTANTS_PER_DRAW) + fmin(draws * ORW_ROWS_PER_DRAW, context->rows.count);
+    const int scored = (int)fmin(settings.calls / 2.0 + context->given.count, MOST_SCORED);
+    const size_t D = (size_t)columns->varying, size = (size_t)columns->count;
+    if (settings.screen <= 1) return ORW_OK;
+    ORW_LOCAL(orw_free) float *x = calloc(TIMED * (D + size), sizeof *x);
+    if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d candidates", TIMED);
     orw_stream stream = orw_stream_open(1, ORW_PURPOSE_DRAW, 0, 0);
-    orw_stream_normals(&stream, x, numbers);
-    screening step = {{.size = D, .D = D}, count, x, predicted};
+    orw_stream_normals(&stream, x, TIMED * D);
+    orw_columns_restore(columns, TIMED, x, x + TIMED * D);
+    screening step = {.archive = {.columns = columns}, .designs = x + TIMED * D};
     orw_unit_cost round = {0};
     orw_status status = ORW_OK;
-    for (const float *row = x + (size_t)count * D; row < x + numbers && status == ORW_OK; row += D)
-        status = orw_archive_add(&step.archive, row, row, *row);
+    for (int i = 0; i < scored && status == ORW_OK; i++)
+        status = orw_archive_add(&step.archive, step.designs + (size_t)i * size, x[i]);
     if (status == ORW_OK)
-        status =
-            orw_cost_measure(estimator, ORW_FORMAT("screen %d %d %zu", scored, count, D), screen, &step, 1, &round);
+        status = orw_cost_measure(context->estimator, ORW_FORMAT("screen %d %zu", scored, D), screen, &step, 1, &round);
     orw_archive_clear(&step.archive);
-    estimator->cost->repeated += orw_search_planned_rounds(config) * round.seconds * candidates / count;
+    context->estimator->cost->repeated += orw_search_planned_rounds(config) * round.seconds * candidates / TIMED;
     return status;
 }

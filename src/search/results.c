@@ -1,4 +1,5 @@
 /* results.c - best.csv, and what the log and the provenance say of a search. */
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -12,17 +13,27 @@ static float shown_reward(const orw_search *self, size_t rank) {
     return rewards->trained == 1 && rewards->part[0].weight == -1 ? 0 - reward : reward;
 }
 
+int orw_search_best_designs(const orw_search *self, int most, float *designs) {
+    const orw_archive *archive = &self->archive;
+    const size_t size = (size_t)archive->columns->count;
+    const int count = (int)fmin(most, fmax(orw_archive_scored(archive), 1));
+    for (int rank = 0; rank < count; rank++)
+        memcpy(designs + (size_t)rank * size, orw_archive_design(archive, archive->order[rank]),
+               size * sizeof *designs);
+    return count;
+}
+
 orw_status orw_search_save(orw_search *self) {
     const double share = 0.02, began = orw_seconds(); /* of the run's time that may go into writing */
     const orw_archive *archive = &self->archive;
     char path[ORW_PATH];
     if (orw_comm_rank(self->setup.place->comm) != 0) return ORW_OK;
-    const size_t count = (size_t)orw_archive_scored(archive), size = archive->size;
+    const size_t count = (size_t)orw_archive_scored(archive), size = (size_t)archive->columns->count;
     ORW_LOCAL(orw_free) float *designs = calloc(count * (size + 2) + 1, sizeof *designs);
     if (!designs) return orw_error(ORW_ERR_SYSTEM, "no memory to write %zu designs", count);
     float *rewards = designs + count * size, *from_table = rewards + count;
+    orw_search_best_designs(self, (int)count, designs);
     for (size_t rank = 0; rank < count; rank++) {
-        memcpy(designs + rank * size, archive->samples + (size_t)archive->order[rank] * size, size * sizeof *designs);
         rewards[rank] = shown_reward(self, rank);
         from_table[rank] = archive->order[rank] < archive->from_table;
     }
@@ -38,9 +49,13 @@ orw_status orw_search_save(orw_search *self) {
     return ORW_OK;
 }
 
-orw_status orw_search_report(orw_search *self, int calls, orw_dictionary *about) {
+orw_status orw_search_finish(orw_search *self, orw_dictionary *about) {
     const orw_archive *archive = &self->archive;
+    const int calls = orw_search_calls_made(self);
     ORW_CALL(orw_search_save(self));
+    if (calls < self->settings.calls)
+        orw_warn("%s: ends with %d calls of its budget left, because it finds no new design",
+                 self->setup.place->directory, self->settings.calls - calls);
     if (archive->from_table) {
         size_t rank = 0;
         while (archive->order[rank] >= archive->from_table) rank++;
@@ -49,5 +64,6 @@ orw_status orw_search_report(orw_search *self, int calls, orw_dictionary *about)
     orw_log("%s: %d reward calls, %d failed; the best reward is %g (best.csv)", self->setup.place->directory, calls,
             archive->count - orw_archive_scored(archive), (double)shown_reward(self, 0));
     ORW_CALL(orw_dictionary_set(about, "reward_calls", "%d", calls));
+    ORW_CALL(orw_dictionary_set(about, "evaluated_on", "the first designs with the best ones"));
     return orw_dictionary_set(about, "best_reward", "%.9g", (double)shown_reward(self, 0));
 }

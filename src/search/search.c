@@ -1,18 +1,17 @@
-/* search.c - what enters a search's archive, and how many rounds its budget leaves.
+/* search.c - proposals, observations, and the budget.
  *
- * A call is counted when its sample enters the archive, even if the score came from the cache. So a run does not depend
- * on what other runs, or itself before a kill, have scored. Only calls that were interrupted count besides. */
+ * The budget counts the designs in the archive, even those whose score was stored already. So a run does not depend on
+ * what other runs, or itself before a kill, have scored. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "orw/local.h"
-#include "orw/private/context.h"
 #include "orw/private/score_cache.h"
 #include "state.h"
 
 enum { ROUND, REWARD, NUMBERS }; /* a record of the history */
-enum { PATIENCE = 10 };          /* rounds without a new sample that end a run */
+enum { PATIENCE = 10 };          /* rounds without a new design that end a run */
 
 static bool ignores_rewards(const orw_method *method) {
     const bool uses_tau = method->weigh == orw_method_orw.weigh || method->weigh == orw_method_tilt.weigh;
@@ -27,10 +26,9 @@ orw_status orw_search_create(const orw_search_setup *setup, orw_checkpoint *chec
                          orw_budget_calls(config));
     orw_search *self = *search = malloc(sizeof *self);
     if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for a search");
-    *self = (orw_search){.setup = *setup,
-                         .settings = orw_search_settings_of(config),
-                         .control = ignores_rewards(setup->method),
-                         .archive = {.size = (size_t)setup->columns->count, .D = (size_t)setup->columns->varying}};
+    *self = (orw_search){
+        .setup = *setup, .settings = orw_search_settings_of(config), .control = ignores_rewards(setup->method)};
+    ORW_CALL(orw_archive_open(config, setup->columns, &self->archive, &self->unpaid));
     ORW_CALL(orw_table_create("archive", columns, &self->history));
     return orw_checkpoint_add_table(checkpoint, self->history);
 }
@@ -43,68 +41,90 @@ void orw_search_destroy(orw_search **search) {
     *search = NULL;
 }
 
-/* ---------------------------------------------------------------- the archive ----------------------------------- */
+/* ---------------------------------------------------------------- the history ----------------------------------- */
 
-static orw_status add(orw_search *self, const float *sample, float reward) {
-    ORW_LOCAL(orw_free) float *x = calloc(self->archive.D, sizeof *x);
-    if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for a sample");
-    orw_columns_standardise(self->setup.columns, 1, sample, x);
-    return orw_archive_add(&self->archive, sample, x, reward);
+static int record_count(const orw_search *self) {
+    return (int)(self->history->rows / (NUMBERS + self->setup.columns->count));
 }
 
-static orw_status append_history(orw_search *self, const float *sample, float reward) {
-    const double head[NUMBERS] = {[ROUND] = (double)self->last_new, [REWARD] = reward};
-    for (size_t k = 0; k < NUMBERS + self->archive.size; k++) {
-        const double value = k < NUMBERS ? head[k] : sample[k - NUMBERS];
-        ORW_CALL(orw_table_append(self->history, &value));
-    }
+static double *record_at(const orw_search *self, int i) {
+    return self->history->values + (size_t)i * (size_t)(NUMBERS + self->setup.columns->count);
+}
+
+static void read_design(const orw_search *self, int i, float *design) {
+    for (int k = 0; k < self->setup.columns->count; k++) design[k] = (float)record_at(self, i)[NUMBERS + k];
+}
+
+static orw_status append_pending(orw_search *self, const float *design) {
+    const double head[NUMBERS] = {[ROUND] = INFINITY, [REWARD] = NAN};
+    for (int k = 0; k < NUMBERS + self->setup.columns->count; k++)
+        ORW_CALL(orw_table_append(self->history, &(double){k < NUMBERS ? head[k] : design[k - NUMBERS]}));
     return ORW_OK;
 }
 
-/* A round that was interrupted adds its samples again. */
-static orw_status restore_history(orw_search *self, int64_t rounds) {
-    const int64_t size = (int64_t)self->archive.size;
-    ORW_LOCAL(orw_free) float *sample = calloc((size_t)size, sizeof *sample);
-    if (!sample) return orw_error(ORW_ERR_SYSTEM, "no memory for a sample");
-    int64_t at = 0;
-    for (; at + NUMBERS + size <= self->history->rows; at += NUMBERS + size) {
-        const double *record = self->history->values + at;
-        if (record[ROUND] > (double)rounds) break;
-        for (int64_t k = 0; k < size; k++) sample[k] = (float)record[NUMBERS + k];
-        ORW_CALL(add(self, sample, (float)record[REWARD]));
+/* Adds the records before `end` to the archive. */
+static orw_status archive_records(orw_search *self, int end) {
+    ORW_LOCAL(orw_free) float *design = calloc((size_t)self->setup.columns->count, sizeof *design);
+    if (!design) return orw_error(ORW_ERR_SYSTEM, "no memory for a design");
+    for (; self->observed < end; self->observed++) {
+        const double *record = record_at(self, self->observed);
+        read_design(self, self->observed, design);
+        ORW_CALL(orw_archive_add(&self->archive, design, (float)record[REWARD]));
         self->last_new = (int64_t)record[ROUND];
     }
-    self->history->rows = at;
+    orw_archive_sort(&self->archive);
     return ORW_OK;
 }
 
+/* The designs of a round that was interrupted are pending again. */
 orw_status orw_search_restore(orw_search *self, int64_t rounds) {
-    const orw_context *context = orw_context_of(self->setup.place->config);
-    const size_t size = self->archive.size;
-    self->unpaid = self->archive.from_table = context->given.count;
-    for (int i = 0; i < context->given.count; i++)
-        ORW_CALL(add(self, context->given.samples + (size_t)i * size, context->given.scores[i]));
-    for (int i = 0; i < context->tried.count; i++) {
-        const float *sample = context->tried.samples + (size_t)i * size;
-        if (!orw_archive_has(&self->archive, sample))
-            ORW_CALL(add(self, sample, context->tried.scores[i]));
-        else if (context->given.count)
-            self->unpaid--; /* the trial called the reward all the same */
-    }
-    ORW_CALL(restore_history(self, rounds));
-    orw_archive_sort(&self->archive);
+    int end = 0;
+    while (end < record_count(self) && record_at(self, end)[ROUND] <= (double)rounds) end++;
+    return archive_records(self, end);
+}
+
+/* ---------------------------------------------------------------- ask and tell ---------------------------------- */
+
+static int calls_left(const orw_search *self) {
+    return (int)fmax(self->settings.calls - orw_search_calls_made(self), 0);
+}
+
+static orw_status choose(const orw_search *self, int round, const float *draws, float *designs, int *count) {
+    const int wanted = orw_round_size(&self->settings, orw_search_calls_made(self));
+    ORW_CALL(orw_spread_rows(self->setup.place->config, self->setup.columns, &self->archive, designs, count));
+    return *count ? ORW_OK : orw_choose_designs(self, round, draws, wanted, designs, count);
+}
+
+/* Rank 0 chooses. Collective. */
+static orw_status add_pending(orw_search *self, int round, const float *draws) {
+    const orw_comm *comm = self->setup.place->comm;
+    const size_t size = (size_t)self->setup.columns->count;
+    ORW_LOCAL(orw_free)
+    float *designs = calloc((size_t)(self->settings.batch + ORW_FIRST_DESIGNS) * size, sizeof *designs);
+    orw_status status = designs ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a round's designs");
+    int count = 0;
+    if (status == ORW_OK && orw_comm_rank(comm) == 0) status = choose(self, round, draws, designs, &count);
+    ORW_CALL(orw_comm_agree(comm, status));
+    ORW_CALL(orw_comm_broadcast(comm, &count, sizeof count));
+    ORW_CALL(orw_comm_broadcast(comm, designs, (size_t)count * size * sizeof *designs));
+    for (int i = 0; i < count && status == ORW_OK; i++) status = append_pending(self, designs + (size_t)i * size);
+    return orw_comm_agree(comm, status);
+}
+
+orw_status orw_search_propose(orw_search *self, int round, const float *draws, float *designs, int *count) {
+    if (self->observed == record_count(self)) ORW_CALL(add_pending(self, round, draws));
+    *count = (int)fmin(record_count(self) - self->observed, fmin(self->settings.batch, calls_left(self)));
+    for (int i = 0; i < *count; i++)
+        read_design(self, self->observed + i, designs + (size_t)i * (size_t)self->setup.columns->count);
     return ORW_OK;
 }
 
-orw_status orw_search_observe(orw_search *self, int64_t round, int count, const float *designs, const float *rewards) {
+orw_status orw_search_observe(orw_search *self, int round, int count, const float *rewards) {
     for (int i = 0; i < count; i++) {
-        const float *design = designs + (size_t)i * self->archive.size;
-        if (orw_archive_has(&self->archive, design)) continue;
-        ORW_CALL(add(self, design, rewards[i]));
-        self->last_new = round;
-        ORW_CALL(append_history(self, design, rewards[i]));
+        record_at(self, self->observed + i)[ROUND] = round + 1;
+        record_at(self, self->observed + i)[REWARD] = rewards[i];
     }
-    orw_archive_sort(&self->archive);
+    ORW_CALL(archive_records(self, self->observed + count));
     return orw_seconds() < self->write_after ? ORW_OK : orw_search_save(self);
 }
 
@@ -116,28 +136,13 @@ void orw_search_replay(const orw_search *self, double offset, int count, int *ch
 }
 
 const float *orw_search_x(const orw_search *self, int chosen) {
-    return self->archive.x + (size_t)chosen * self->archive.D;
+    return orw_archive_x(&self->archive, chosen);
 }
 
-/* ---------------------------------------------------------------- the budget ------------------------------------ */
-
-void orw_search_end_evaluations(orw_search *self) {
-    self->evaluated = true;
-}
-
-int orw_search_calls_left(const orw_search *self) {
-    const orw_place *place = self->setup.place;
-    const int lost = orw_lost_calls(place, self->setup.rewards);
-    const int reserved = self->evaluated ? lost
-                                         : (int)fmax(orw_config_int(place->config, "evaluate.count"),
-                                                     orw_search_evaluation_count(place, self->setup.rewards) + lost);
-    const int left = self->settings.calls - orw_search_calls_made(self) - reserved;
-    return left > 0 ? left : 0;
-}
+/* ---------------------------------------------------------------- the end --------------------------------------- */
 
 int orw_search_rounds_left(const orw_search *self, int64_t rounds) {
-    const int batch = self->settings.batch;
-    return rounds - self->last_new >= PATIENCE ? 0 : (orw_search_calls_left(self) + batch - 1) / batch;
+    return rounds - self->last_new >= PATIENCE ? 0 : orw_rounds_after(&self->settings, orw_search_calls_made(self));
 }
 
 orw_status orw_search_check_reward(orw_search *self, int64_t rounds) {
@@ -146,15 +151,6 @@ orw_status orw_search_check_reward(orw_search *self, int64_t rounds) {
     ORW_CALL(orw_search_save(self));
     return orw_error(ORW_ERR_INPUT,
                      "the reward has failed %d times in a row, expected some scores; the same command continues with "
-                     "the %s, and %s/best.csv has the results so far",
-                     failures, orw_search_rounds_left(self, rounds) ? "remaining calls" : "last evaluation only",
-                     self->setup.place->directory);
-}
-
-orw_status orw_search_finish(orw_search *self, orw_dictionary *about) {
-    const orw_place *place = self->setup.place;
-    if (orw_search_calls_left(self) > 0)
-        orw_warn("%s: ends with %d calls of its budget left, because the policy draws no new row", place->directory,
-                 orw_search_calls_left(self));
-    return orw_search_report(self, orw_search_calls_made(self) + orw_lost_calls(place, self->setup.rewards), about);
+                     "the %d remaining calls, and %s/best.csv has the results so far",
+                     failures, calls_left(self), self->setup.place->directory);
 }

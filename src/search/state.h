@@ -5,12 +5,28 @@
 #include "archive.h"
 #include "orw/private/search.h"
 
+enum { ORW_FIRST_DESIGNS = 8 }; /* that are spread over the table, before anything is predicted */
+
+/* ---- settings.c */
+
 typedef struct orw_search_settings {
     int calls, batch, screen;
     double replay, spacing;
 } orw_search_settings;
 orw_search_settings orw_search_settings_of(const orw_config *config);
-int orw_lost_calls(const orw_place *place, const orw_rewards *rewards); /* that were interrupted */
+/* After so many calls: the designs of the next round, and the rounds that spend the rest of the budget. */
+int orw_round_size(const orw_search_settings *settings, int calls);
+int orw_rounds_after(const orw_search_settings *settings, int calls);
+
+/* ---- start.c */
+
+/* An archive of the table's scored rows and the trial's designs. *unpaid of them have cost no call. */
+orw_status orw_archive_open(const orw_config *config, const orw_columns *columns, orw_archive *archive, int *unpaid);
+/* designs[*count], at most ORW_FIRST_DESIGNS: the rows of the table that complete the archive's first designs. */
+orw_status orw_spread_rows(const orw_config *config, const orw_columns *columns, const orw_archive *archive,
+                           float *designs, int *count);
+
+/* ---- search.c */
 
 struct orw_search {
     orw_search_setup setup;
@@ -18,9 +34,9 @@ struct orw_search {
     bool control;        /* the method ignores rewards, so replay and screening must too */
     orw_archive archive; /* the table's scored rows, then the trial's designs, then the run's */
     int unpaid;          /* how many of them cost no call */
-    orw_table *history;  /* for checkpoints, in one column: round, reward and numbers of each of the run's designs */
+    orw_table *history;  /* for checkpoints, in one column: round, reward and numbers of each proposed design */
+    int observed;        /* the first so many of those are in the archive; the others are pending */
     int64_t last_new;    /* the last round that added a design, from 1 */
-    bool evaluated;      /* for the last time, so no calls are reserved for that */
     double write_after;  /* when best.csv is due again, by orw_seconds */
 };
 
@@ -28,6 +44,11 @@ static inline int orw_search_calls_made(const orw_search *self) {
     return self->archive.count - self->unpaid;
 }
 
-orw_status orw_search_report(orw_search *self, int calls, orw_dictionary *about); /* results.c */
+/* ---- candidates.c */
+
+enum { ORW_ROWS_PER_DRAW = 1, ORW_MUTANTS_PER_DRAW = 2 };
+/* designs[*count], at most `wanted`: the best new candidates, given the policy's draws[orw_search_draws, D]. */
+orw_status orw_choose_designs(const orw_search *self, int round, const float *draws, int wanted, float *designs,
+                              int *count);
 
 #endif

@@ -1,5 +1,5 @@
 #!/bin/sh
-# designs.t - a budget of reward calls, as the reward itself counts them: through kills, on two ranks, and when it is raised.
+# designs.t - a search on a budget, whose calls the reward itself counts: through kills, on two ranks, and when it is raised.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
 has_python numpy || skip_all "no Python with NumPy: scripts/dev/python.sh makes one"
@@ -36,7 +36,8 @@ pretrain.updates = 60
 pretrain.batch = 32
 evaluate.count = 8
 parallel.shards = 2
-checkpoint.rounds = 2
+finetune.screen = 16
+finetune.updates_per_round = 8
 finetune.calls = 61
 finetune.batch = 6
 finetune.rate = 1e-2
@@ -55,7 +56,13 @@ is "$status $(calls one)" "0 61 61" "the budget is spent exactly, on different d
 is "$(best one | head -n 1)" a,b,metal,reward "best.csv has the table's columns, then the reward"
 is "$(best one | awk -F, '$1 == $4' | sort -s -t, -k4,4gr)" "$(best one | sed 1d)" "each row has its own reward, best first"
 is "$(best one | sed 1d | wc -l)" "$(tr -d '[' < one.calls | awk -F, '$1 >= -0.7' | wc -l)" "all designs are there, except failures"
-is "$(tail -n 8 one.calls | tr -d '[' | awk '{ sum += $1 } END { print (sum / NR > 0.4) }')" 1 "the policy has learnt from the archive"
+"$BUILD/bin/orw" sample one/designs/runs/orw-*-seed1/policy.h5 drawn.csv --count 50 2> /dev/null
+is "$(awk -F, 'NR > 1 { sum += $1 } END { print (sum / 50 > 0.4) }' drawn.csv)" 1 "the policy has learnt from the archive"
+evaluated() { "$BUILD/bin/orw" export --rows - one/designs/runs/$1/samples/final.h5 | awk 'NR > 1 { print $1 }'; }
+is "$(evaluated 'orw-*-seed1')" "$(best one | awk -F, 'NR > 1 && NR <= 9 { print $1 }')" "the last evaluation measures the best designs"
+is "$(evaluated base | xargs printf '%.5f\n')" "$(head -n 8 one.calls | tr -d '[' | cut -d , -f 1 | xargs printf '%.5f\n')" "and the base model's the first"
+run designs short --set finetune.calls=27 --set evaluate.count=2
+is "$(sort short.calls)" "$(head -n 27 one.calls | sort)" "neither the budget nor evaluate.count changes the calls"
 
 launcher='env KILL_AFTER=31'
 run designs killed
@@ -66,10 +73,16 @@ run designs killed --set checkpoint.seconds=0
 launcher="$ORW_MPIRUN -n 2"
 run designs killed
 launcher=
-is "$status $(calls killed)" "0 59 59" "it continues on two ranks, past a torn line, and the two interrupted calls count"
+is "$status $(calls killed)" "0 61 61" "it continues on two ranks, past a torn line"
 like "$err" ' 61 reward calls' "as the log says"
 policy() { "$BUILD/bin/orw" info "$1"/designs/runs/orw-*-seed1/policy.h5 | grep 'parameters@xxh64' || echo "none in $1"; }
-is "$(policy killed)" "$(policy one)" "the last evaluation pays for them, so the model is the same"
+is "$(policy killed) $(best killed)" "$(policy one) $(best one)" "to the same model and designs"
+
+launcher='env KILL_AFTER=23'
+run designs moved --set finetune.calls=27
+launcher=
+run designs moved --set finetune.calls=27 --set finetune.spacing=0.7 --allow-change
+is "$status $(calls moved) $(head -n 24 moved.calls)" "0 27 27 $(head -n 24 one.calls)" "a run that would now choose otherwise scores what it had proposed"
 
 launcher='env BREAK_AFTER=25'
 run designs outage --set finetune.calls=90
@@ -115,7 +128,23 @@ is "$status $(tr -d '[]' < grid.calls | awk -F, '($1 + 7 * $2) % 4' | wc -l)" "0
 launcher="$ORW_MPIRUN -n 2"
 run designs one --extend --set finetune.calls=93
 launcher=
-is "$status $(wc -l < one.calls)" "0 $((${before% *} + 3))" "calls that are too few for a round are spent too"
+is "$status $(wc -l < one.calls)" "0 $((${before% *} + 3))" "three more calls make three more designs"
+
+cat > lookup.py << 'END'
+import numpy as np
+rows = np.loadtxt("parts.csv", "f4", delimiter=",", skiprows=1, usecols=(0, 1))
+def reward(x):
+    return float((rows == x[0, :2]).all(axis=1).any())
+END
+run designs rows --set reward=python:lookup.py --set finetune.calls=20 --set weight.tau=0 --set pretrain.updates=1
+is "$status $(awk -F, '$4 == 1' rows/designs/runs/orw-*/best.csv | wc -l)" "0 8" "the first designs are rows of the table, to the last digit"
+
+# Only the table's unscored row has the highest value in every column. An untrained flow does not draw it.
+awk 'BEGIN { print "a,b,c,d,e,f,g,h,result"; for (i = 1; i <= 60; i++) {
+    sum = 0; for (k = 1; k <= 8; k++) { x = i == 30 ? 0.5 : sin(i * k * k + k) / 2; sum += x; printf "%.4f,", x } print i == 30 ? "" : sum } }' > wide.csv
+echo 'def reward(x): return x.sum(axis=1)' > sum.py
+run designs wide --set data.set=table:wide.csv --set data.scores=result --set reward=python:sum.py --set finetune.calls=8 --set pretrain.updates=1
+like "$(best wide | sed -n 2p)" '^\(0.5,\)\{8\}4,0$' "a row without a score is a candidate"
 
 run designs few --set 'data.fix=a=0|1, b=1'
 is "$status $(calls few)" "0 4 4" "a run ends when there is no new design"
@@ -126,17 +155,17 @@ run "$BUILD/bin/orw" export --rows - table:stray.csv --set data.drop=result --se
 is "$(grep -o "'[a-zA-Z]*' beside" tap.err | xargs)" "Zinc beside irno beside" "stray spellings get a warning, and a rare category none"
 is "$(grep -o "^warning: data.fix: column '.'" tap.err)" "warning: data.fix: column 'a'" "so does a finite bound far beyond the table"
 
-fails 'finetune.calls.*at least 30' "a budget that is too small" designs bad --quiet --set finetune.calls=29
+fails 'finetune.calls.*at least 8' "a budget that is too small" designs bad --quiet --set finetune.calls=7
 fails 'finetune.replay.*finetune.calls' "replay without a budget" designs bad --quiet --set finetune.calls=0
 fails 'data.scores.*results' "an unknown column" designs bad --quiet --set data.scores=results
 touch broken
 run designs bad
-is "$status $(calls bad)" "2 33 33" "a reward that always fails is refused within the budget"
+is "$status $(calls bad)" "2 40 40" "a reward that always fails is refused within the budget"
 rm broken
 run designs bad --stage rewards
 is "$status" 0 "and is tried again"
 rm bad.calls
 echo '# edited' >> score.py
 run designs bad --stage rewards
-is "$status $(calls bad)" "0 10 10" "an edited reward gets no stored score"
+is "$status $(calls bad)" "0 8 8" "an edited reward gets no stored score"
 done_testing

@@ -14,6 +14,15 @@ void orw_columns_log_types(const orw_columns *columns); /* a line for each and f
  * types they are copied. */
 void orw_columns_quantise(const orw_columns *columns, const float *z, size_t first, size_t width, float *out);
 
+/* A row as a point among which distances are taken: one-hot for any number of categories, and otherwise as in z. Each
+ * column that varies adds about 2 to the squared distance of two rows. */
+int orw_columns_feature_count(const orw_columns *columns);
+void orw_columns_features(const orw_columns *columns, const float *row, float *features);
+/* A valid row near `row`, or a copy of it. It takes a few values from `donor`, or has its numbers moved a little. With
+ * `discrete` it takes only categories and levels. */
+orw_status orw_columns_mutate(const orw_columns *columns, const float *row, const float *donor, bool discrete,
+                              orw_stream *stream, float *mutant);
+
 /* orw_tabular_open. `trained` (may be NULL) are the columns of the base model that the results have already. If that
  * was trained on this table with these keys, the table gets its schema. `scored` (may be NULL) receives data.scores. */
 orw_status orw_tabular_open_trained(const char *name, const orw_config *config, const orw_columns *trained,

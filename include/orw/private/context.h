@@ -47,6 +47,7 @@ typedef struct orw_context {
     struct orw_score_cache *score_cache; /* NULL: there is no budget */
     orw_score_list given;                /* distinct samples that came with scores; set when the data are loaded */
     orw_score_list tried;                /* the first samples of `trial`, as far as a reward was tried on them */
+    orw_score_list rows;                 /* all rows of the table, without scores */
 } orw_context;
 
 /* The context is borrowed, and must outlive the use of all configurations that share it. */

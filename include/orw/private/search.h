@@ -1,4 +1,4 @@
-/* search.h - the search for a table's best designs on a budget of reward calls (docs/designs.md). A round asks it what
+/* search.h - the search for a table's best designs on a budget of reward calls (docs/tables.md). A round asks it what
  * to score, tells it the rewards, and asks it what to learn from. A design is a row in the table's units, and x is its
  * encoding for the flow. Every rank holds the same search; only _propose is collective. */
 #ifndef ORW_PRIVATE_SEARCH_H
@@ -19,10 +19,9 @@ orw_status orw_search_check(const orw_config *config, const orw_method *method);
 int orw_search_planned_rounds(const orw_config *config);                              /* an estimate */
 int orw_search_draws(const orw_config *config);                                       /* of the policy, in a round */
 orw_status orw_search_add_cost(const orw_config *config, const orw_columns *columns); /* to the context's estimate */
-/* What lost calls are charged to: a digest of the run's name and identity, without the budget, which may be raised. */
-uint64_t orw_budget_account(const orw_place *place);
-/* Of the policy. Up to half of evaluate.count pays for lost calls, so that a few of them do not change the rounds. */
-int orw_search_evaluation_count(const orw_place *place, const orw_rewards *rewards);
+/* designs[*count], at most `most` of those that every search of the experiment begins with. */
+orw_status orw_search_first_designs(const orw_config *config, const orw_columns *columns, int most, float *designs,
+                                    int *count);
 
 /* ---- a run's search */
 
@@ -42,13 +41,11 @@ void orw_search_destroy(orw_search **search);
 orw_status orw_search_restore(orw_search *search, int64_t rounds);
 int orw_search_rounds_left(const orw_search *search, int64_t rounds); /* after so many; 0: it is over */
 
-/* x[finetune.batch, D] from the policy's draws[orw_search_draws, D]. Where the budget or the new designs run out, the
- * rest are copies, which cost no call. Rank 0 only. */
-orw_status orw_search_propose(orw_search *search, int round, const float *draws, float *x);
-/* A reward that is not finite is a failure. Known designs are passed over. `round` is the last that they belong to. */
-orw_status orw_search_observe(orw_search *search, int64_t round, int count, const float *designs, const float *rewards);
-void orw_search_end_evaluations(orw_search *search); /* no calls are reserved for them from now on */
-int orw_search_calls_left(const orw_search *search);
+/* designs[*count], at most finetune.batch new ones, given the policy's draws[orw_search_draws, D]. A checkpoint holds
+ * them from now on, and they are proposed again until they are observed. */
+orw_status orw_search_propose(orw_search *search, int round, const float *draws, float *designs, int *count);
+/* rewards[count] of the proposal. One that is not finite is a failure. */
+orw_status orw_search_observe(orw_search *search, int round, int count, const float *rewards);
 /* After so many rounds: an error if the reward seems to have stopped working. */
 orw_status orw_search_check_reward(orw_search *search, int64_t rounds);
 
@@ -56,7 +53,8 @@ orw_status orw_search_check_reward(orw_search *search, int64_t rounds);
 void orw_search_replay(const orw_search *search, double offset, int count, int *chosen);
 const float *orw_search_x(const orw_search *search, int chosen); /* [D], valid until the next observation */
 
-orw_status orw_search_save(orw_search *search);                          /* best.csv */
-orw_status orw_search_finish(orw_search *search, orw_dictionary *about); /* best.csv, provenance and the log */
+int orw_search_best_designs(const orw_search *search, int most, float *designs); /* returns their count, at least 1 */
+orw_status orw_search_save(orw_search *search);                                  /* best.csv */
+orw_status orw_search_finish(orw_search *search, orw_dictionary *about);         /* best.csv, provenance and the log */
 
 #endif

@@ -18,7 +18,7 @@ static int copy_result(const tune_run *run, const char *name, const char *out, c
     return orw_cli_status(status);
 }
 
-/* An evaluation of designs is small, because each costs a call. */
+/* A search's evaluation has its best designs, not the policy's samples. */
 static int write_designs(const char *out, const tune_run *run) {
     const int status = copy_result(run, "best.csv", out, "best.csv");
     if (status != 0) return status;

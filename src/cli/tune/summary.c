@@ -71,17 +71,16 @@ static void print_rewards(const rewards *before, const rewards *after, double si
     }
     print_change("mean reward", sign * gsl_stats_float_mean(before->values, 1, m),
                  sign * gsl_stats_float_mean(after->values, 1, n));
-    if (m > 1 && n > 1)
+    if (m > 1 && n > 1 && !table)
         printf("%-15sstandard errors %.2g and %.2g, from %zu and %zu samples\n", "", standard_error(before),
                standard_error(after), m, n);
     print_change("median reward", sign * gsl_stats_float_median_from_sorted_data(before->values, 1, m),
                  sign * gsl_stats_float_median_from_sorted_data(after->values, 1, n));
+    if (table) return; /* a search chooses its designs, so they are no random samples */
     printf("%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n", "win rate",
            100 * win_rate(before, after), n);
     if (!beats_chance(before, after))
-        printf("%-15s%s\n", "",
-               table ? "These few samples show no gain of the model. The search's result is best.csv."
-                     : "The model has learnt nothing beyond chance. Try more --calls, or a smoother reward.");
+        printf("%-15sThe model has learnt nothing beyond chance. Try more --calls, or a smoother reward.\n", "");
 }
 
 static orw_status print_diversity(const char *name, const char *whose, const char *folder) {
@@ -107,7 +106,9 @@ static orw_status print_calls(const tune_settings *settings, const tune_run *run
     if (settings->table) ORW_CALL(orw_cli_provenance(ORW_FORMAT("%s/policy.h5", run->folder), about));
     const char *best = orw_dictionary_get(about, "best_reward"), *calls = orw_dictionary_get(about, "reward_calls");
     const char *in_table = orw_dictionary_get(about, "best_reward_in_table");
+    const char *evaluated_on = orw_dictionary_get(about, "evaluated_on");
     const long counted = orw_calls_counted(run->folder);
+    if (evaluated_on) printf("%-15sthese compare %s\n", "", evaluated_on);
     if (best)
         printf("%-15s%.7g%s\n", "best design", atof(best),
                in_table ? ORW_FORMAT("; the table's own best has %.7g", atof(in_table)) : "");
@@ -134,6 +135,7 @@ static orw_status print_control(const tune_settings *settings, const tune_run *r
     printf("%-15smean reward %.4g after training %s, on a budget of its own\n", "control",
            sign * gsl_stats_float_mean(control.values, 1, control.count) + 0.0,
            random ? "on a random reward" : "without the reward");
+    if (settings->table) return ORW_OK;
     printf("%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "", 100 * win_rate(&control, tuned),
            beats_chance(&control, tuned) ? "" : ", which shows no gain from the reward");
     return print_diversity("", "the control's", run->control);
@@ -150,7 +152,7 @@ orw_status orw_tune_print_summary(const tune_request *request, const tune_settin
     putchar('\n');
     const double sign = request->minimise ? -1 : 1;
     print_rewards(&before, &after, sign, settings->table);
-    ORW_CALL(print_diversity("diversity", "the", run->folder));
+    if (!settings->table) ORW_CALL(print_diversity("diversity", "the", run->folder));
     print_quality(run->quality);
     ORW_CALL(print_calls(settings, run));
     if (*run->control) ORW_CALL(print_control(settings, run, &after, sign));

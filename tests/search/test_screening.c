@@ -1,14 +1,18 @@
-/* test_archive.c - replay draws by rank, and screening chooses good candidates that lie apart. */
+/* test_screening.c - replay draws by rank, the Gaussian process has its closed form, and screening chooses good
+ * candidates that lie apart. */
 #include <math.h>
 
+#include "../../src/search/gaussian_process.h"
 #include "../../src/search/screen.h"
 #include "../tap.h"
 #include "orw/local.h"
 
-/* Sample i lies at x = i. */
+static orw_columns *line;
+
+/* Design i lies at i. */
 static orw_archive on_a_line(int count, const float *reward) {
-    orw_archive archive = {.size = 1, .D = 1};
-    for (int i = 0; i < count; i++) orw_archive_add(&archive, &(float){(float)i}, &(float){(float)i}, reward[i]);
+    orw_archive archive = {.columns = line};
+    for (int i = 0; i < count; i++) orw_archive_add(&archive, &(float){(float)i}, reward[i]);
     orw_archive_sort(&archive);
     return archive;
 }
@@ -25,22 +29,33 @@ static void test_replay(void) {
 }
 
 static void test_prediction(void) {
+    enum { COUNT = ORW_GAUSSIAN_PROCESS_BLOCK + 3 };
     ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(2, (float[]){NAN, -5});
-    double predicted[3];
-    const double k1 = (1 + sqrt(3)) * exp(-sqrt(3)), k2 = (1 + 2 * sqrt(3)) * exp(-2 * sqrt(3));
-    orw_screen_predict(&archive, 3, (float[]){2, 0.5f, 0}, predicted);
-    ok(fabs(predicted[0] - (k1 - k2) / (1.02 - k1)) < 1e-9, "two samples give the closed form");
-    ok(fabs(predicted[1]) < 1e-9 && predicted[2] < 0, "a failure ranks last");
+    ORW_LOCAL(orw_gaussian_process_destroy) orw_gaussian_process *process = NULL;
+    const double k1 = (1 + sqrt(3)) * exp(-sqrt(3)), k2 = (1 + 2 * sqrt(3)) * exp(-2 * sqrt(3)), quartile = 0.67448975;
+    const double mean = quartile * (k1 - k2) / (1.02 - k1);
+    const double variance = 1 - (1.02 * (k1 * k1 + k2 * k2) - 2 * k1 * k1 * k2) / (1.02 * 1.02 - k1 * k1);
+    double bound[COUNT];
+    int chosen[3];
+    orw_gaussian_process_fit(&archive, &process);
+    orw_gaussian_process_bounds(process, COUNT, (float[COUNT]){0, 1, 100, [COUNT - 1] = 2}, bound);
+    ok(fabs(bound[COUNT - 1] - mean - 2 * sqrt(variance)) < 1e-7, "two designs give the closed form");
+    ok(bound[0] < 0 && bound[1] > 0, "a failure ranks last");
+    ok(fabs(bound[2] - 2) < 1e-9 && bound[2] > bound[1], "what is unknown comes before the best that is known");
+    orw_gaussian_process_choose(process, 4, (float[]){2.5f, 2.6f, -9, 1.5f}, 3, chosen);
+    ok(chosen[0] < 2 && chosen[1] == 2 && chosen[2] == 3, "a choice makes its neighbour less attractive");
 }
 
 static void test_choice(void) {
     ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(1, (float[]){0});
     const float x[] = {0, 0.1f, 3, 3, 3.5f, 6};
-    const double predicted[] = {9, 8, 7, 7, 6, 5};
+    const double bound[] = {9, 8, 7, 7, 6, 5};
     int chosen[6], found;
-    orw_screen_choose(&archive, 6, x, predicted, 1, 6, chosen, &found);
+    orw_screen_choose(&archive, 6, x, bound, 1, 6, 6, chosen, &found);
     ok(chosen[0] == 2 && chosen[1] == 5, "the best that lie apart come first");
     ok(found == 4 && chosen[2] == 4 && chosen[3] == 1, "then nearer ones, but no copies");
+    orw_screen_choose(&archive, 6, x, bound, 1, 1, 6, chosen, &found);
+    ok(found == 2, "and only if they are needed");
 }
 
 /* The last 30 of 130 calls fail, and before them all but each `every`th. */
@@ -52,10 +67,12 @@ static int outage_after(int every) {
 }
 
 int main(void) {
+    if (orw_columns_parse("{\"names\": [\"x\"], \"mean\": [0], \"scale\": [1]}", &line) != ORW_OK) return 2;
     test_replay();
     test_prediction();
     test_choice();
     ok(outage_after(2) == 30, "a long streak of failures is an outage");
     ok(outage_after(10) == 0, "unless most calls fail anyway");
+    orw_columns_destroy(&line);
     return done_testing();
 }
