@@ -2,7 +2,7 @@
 # publish-results.sh RESULTS_DIR [--profile NAME] [--tables] [--thin N] [--samples N] [--figure EXPERIMENT/NAME]... [--to DIR] - puts the evidence of
 # a folder of results (as ./reproduce.sh fills it) into results/published/PROFILE: the table of claims, times, and per experiment an archive with the
 # tables, rewards and provenance of every run, its table of methods, the final samples of one seed per setting, and the figures that a page links to.
-# results/published stays within 300 files and 12 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
+# results/published stays within 300 files and 16 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
 # published before and is not among these results stays as it is; to withdraw it, remove its files first. One that is among them is replaced;
 # to add runs to the published ones, put those into RESULTS_DIR with scripts/beside-published.sh and draw the figures.
 #
@@ -141,7 +141,16 @@ take_samples() { # take_samples EXPERIMENT
     done
 }
 
-# Those that pages link to, in 256 colours: samples/ has the exact ones.
+# Does a figure show samples in colour, which a palette would band? The 26th byte of a PNG file is 2 or 6 for RGB.
+has_colour_samples() { # has_colour_samples EXPERIMENT/NAME
+    local sheet
+    while read -r sheet; do
+        [[ $(od -A n -t u1 -j 25 -N 1 "$results/figures/${1%/*}/$(basename "$sheet" .png).png" 2> /dev/null) != *[26] ]] || return 0
+    done < <([[ $1 != */grid-* ]] || echo "$1"; awk -F '\t' '$1 == "sheet" { print $2 }' "$results/figures/$1.about" 2> /dev/null)
+    return 1
+}
+
+# Those that pages link to.
 take_figures() { # take_figures EXPERIMENT
     local figure
     rm -rf "${stage:?}/figures/$1"
@@ -149,7 +158,9 @@ take_figures() { # take_figures EXPERIMENT
         printf '%s\n' ${shown[@]+"${shown[@]}"}; } | grep "^$1/" | sort -u); do
         [ -f "$results/figures/$figure" ] || { say "$figure: a page shows it, but these results have no such figure"; continue; }
         mkdir -p "$stage/figures/$1"
-        pngquant --nofs --output "$stage/figures/$figure" 256 "$results/figures/$figure" 2> /dev/null || cp "$results/figures/$figure" "$stage/figures/$1"
+        if has_colour_samples "${figure%.png}" || ! pngquant --nofs --output "$stage/figures/$figure" 256 "$results/figures/$figure" 2> /dev/null; then
+            cp "$results/figures/$figure" "$stage/figures/$1"
+        fi
         squeeze "$stage/figures/$figure"
     done
 }
@@ -185,7 +196,7 @@ done
 
 analysis/report.pl --out "$work" --profile "$profile" --published none
 cp "$work/claims.tsv" "$stage"
-[ ! -f "$work/verdicts.tsv" ] || cp "$work/verdicts.tsv" "$stage"
+[ ! -f "$work/verdicts.tsv" ] || cp "$work/verdicts.tsv" "$work/figures/findings.tsv" "$stage"
 [ "$(cut -f 1-11 "$results/claims.tsv")" = "$(cut -f 1-11 "$stage/claims.tsv")" ] \
     || say "verdicts differ from $results/claims.tsv: the published ones are those of all tables that are published"
 find "$stage" -type d -empty -delete
@@ -199,7 +210,7 @@ at_most() { # at_most FOUND LIMIT WHAT
         awk 'NR <= 3 { printf "%s%s %.1f MB", (NR > 1 ? ", " : ""), $2, $1 / 1e6 }') (--thin, --samples)"
 }
 if [[ ${to%/} = */results/published ]]; then # every clone carries it, and its history
-    at_most "$size" 12000000 bytes
+    at_most "$size" 16000000 bytes
     at_most "$files" 300 files
     at_most "$changed" 3000000 "bytes would change"
 fi
