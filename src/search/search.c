@@ -76,11 +76,32 @@ static orw_status archive_records(orw_search *self, int end) {
     return ORW_OK;
 }
 
+static bool is_pending(const orw_search *self, const float *design) {
+    for (int i = self->observed; i < record_count(self); i++) {
+        int k = 0;
+        while (k < self->setup.columns->count && record_at(self, i)[NUMBERS + k] == design[k]) k++;
+        if (k == self->setup.columns->count) return true;
+    }
+    return false;
+}
+
+static orw_status append_earlier_calls(orw_search *self) {
+    ORW_LOCAL(orw_archive_clear) orw_archive earlier = {.columns = self->setup.columns};
+    ORW_CALL(orw_read_earlier_calls(&self->setup, &earlier));
+    for (int i = 0; i < earlier.count; i++) {
+        const float *design = orw_archive_design(&earlier, i);
+        if (!orw_archive_has(&self->archive, design) && !is_pending(self, design))
+            ORW_CALL(append_pending(self, design));
+    }
+    return ORW_OK;
+}
+
 /* The designs of a round that was interrupted are pending again. */
 orw_status orw_search_restore(orw_search *self, int64_t rounds) {
     int end = 0;
     while (end < record_count(self) && record_at(self, end)[ROUND] <= (double)rounds) end++;
-    return archive_records(self, end);
+    ORW_CALL(archive_records(self, end));
+    return append_earlier_calls(self);
 }
 
 /* ---------------------------------------------------------------- ask and tell ---------------------------------- */

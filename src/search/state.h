@@ -26,6 +26,11 @@ orw_status orw_archive_open(const orw_config *config, const orw_columns *columns
 orw_status orw_spread_rows(const orw_config *config, const orw_columns *columns, const orw_archive *archive,
                            float *designs, int *count);
 
+/* ---- earlier.c */
+
+/* Adds the designs that version 0.4.0 has scored for this run, some perhaps twice. */
+orw_status orw_read_earlier_calls(const orw_search_setup *setup, orw_archive *found);
+
 /* ---- search.c */
 
 struct orw_search {
