@@ -179,6 +179,7 @@ typedef struct orw_finetune_state {
     orw_search *search;        /* NULL: there is no budget of reward calls */
     orw_sample_set candidates; /* for the search */
     orw_pace candidates_pace;  /* which writes no checkpoint */
+    double save_after;         /* when a proposal is worth a checkpoint again, by orw_seconds */
     long charged;              /* to finetune.call_limit, by the step under way */
     orw_best *best;            /* NULL: the run trains */
     orw_batch *pairs;          /* of samples and prompts (relabel.c), or NULL */

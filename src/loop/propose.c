@@ -30,8 +30,18 @@ static orw_status propose(orw_finetune_state *state) {
     return orw_sample_set_assign(&state->samples, count, designs);
 }
 
-/* The checkpoint comes before the calls, so that a run which is killed scores these designs and no others, on any
- * machine. */
+/* A checkpoint before the calls lets a run that is killed score these designs and no others, on any machine. The first
+ * designs are the same anywhere, and quick rounds are not worth waiting for the disk. */
+static orw_status save_proposal(orw_finetune_state *state) {
+    const double share = 0.05, began = orw_seconds(); /* of the run's time that may go into it */
+    bool due = state->round > 0 && began >= state->save_after;
+    ORW_CALL(orw_comm_broadcast(state->comm, &due, sizeof due));
+    if (!due) return ORW_OK;
+    ORW_CALL(orw_finetune_checkpoint(state, false));
+    state->save_after = began + (orw_seconds() - began) / share;
+    return ORW_OK;
+}
+
 orw_status orw_proposals_draw(orw_finetune_state *state) {
     orw_sample_set *candidates = &state->candidates;
     const int batch = state->batch->plan.batch;
@@ -41,7 +51,7 @@ orw_status orw_proposals_draw(orw_finetune_state *state) {
     ORW_CALL(propose(state));
     const int64_t evaluations = orw_draw_evaluations(candidates) / batch;
     for (int i = 0; i < batch; i++) orw_ledger_row(&state->samples, ORW_ROW_EVALUATIONS)[i] = (float)evaluations;
-    return orw_finetune_checkpoint(state, false);
+    return save_proposal(state);
 }
 
 static orw_status observe(orw_finetune_state *state) {

@@ -36,6 +36,7 @@ pretrain.updates = 60
 pretrain.batch = 32
 evaluate.count = 8
 parallel.shards = 2
+checkpoint.rounds = 2
 finetune.screen = 16
 finetune.updates_per_round = 8
 finetune.calls = 61
@@ -78,11 +79,11 @@ like "$err" ' 61 reward calls' "as the log says"
 policy() { "$BUILD/bin/orw" info "$1"/designs/runs/orw-*-seed1/policy.h5 | grep 'parameters@xxh64' || echo "none in $1"; }
 is "$(policy killed) $(best killed)" "$(policy one) $(best one)" "to the same model and designs"
 
-launcher='env KILL_AFTER=23'
-run designs moved --set finetune.calls=27
+launcher='env KILL_AFTER=9'
+run designs moved --set finetune.calls=27 --set checkpoint.rounds=9
 launcher=
 run designs moved --set finetune.calls=27 --set finetune.spacing=0.7 --allow-change
-is "$status $(calls moved) $(head -n 24 moved.calls)" "0 27 27 $(head -n 24 one.calls)" "a run that would now choose otherwise scores what it had proposed"
+is "$status $(calls moved) $(head -n 10 moved.calls)" "0 27 27 $(head -n 10 one.calls)" "a run that would now choose otherwise scores what it had proposed"
 
 launcher='env BREAK_AFTER=25'
 run designs outage --set finetune.calls=90
