@@ -31,5 +31,9 @@ same_numbers() {
 holds "a model is trained and fine-tuned on one rank" tiny 1 run
 holds "and on two, with figures" tiny 2 run figures
 holds "both give the same numbers" same_numbers
-holds "the report has curves" grep -q 'gnuplot_canvas\|Gnuplot' "$scratch/2/report.html"
-holds "and samples" grep -q 'data:image/png' "$scratch/2/report.html"
+holds "the report has samples" grep -q 'data:image/png' "$scratch/2/report.html"
+if command -v gnuplot > /dev/null; then
+    holds "and curves" grep -q 'gnuplot_canvas\|Gnuplot' "$scratch/2/report.html"
+else
+    echo "gnuplot was not found, so reports have no curves"
+fi

@@ -49,6 +49,8 @@ for folder in "$published"/*/; do
     [ ! -f "$folder/verdicts.tsv" ] || [ "$(awk -F '\t' '{ print NF; exit }' "$folder/verdicts.tsv")" != 11 ] || compared=1,5,6,8,10,11 reworded=yes
     [ ! -f "$again/verdicts.tsv" ] || cmp -s <(cut -f "$compared" "$again/verdicts.tsv") <(cut -f "$compared" "$folder/verdicts.tsv" 2> /dev/null) ||
         die "$name/$profile/verdicts.tsv: not what its tables give, expected what analysis/report.pl computes from them"
+    [ ! -f "$folder/findings.tsv" ] || cmp -s "$again/figures/findings.tsv" "$folder/findings.tsv" ||
+        die "$name/$profile/findings.tsv: not what its tables give, expected what analysis/report.pl computes from them"
     for table in "$folder"*-methods.tsv; do
         [ -f "$table" ] || continue
         data=$again/figures/data/$(basename "$table" -methods.tsv)

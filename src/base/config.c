@@ -12,7 +12,8 @@
 
 setting *orw_config_find(const orw_config *config, const char *key) {
     for (int i = 0; i < config->count; i++) {
-        if (strcmp(config->settings[i].option->key, key) == 0) return &config->settings[i];
+        const char *declared = config->settings[i].option->key;
+        if (*declared == *key && strcmp(declared, key) == 0) return &config->settings[i]; /* saves most calls */
     }
     return NULL;
 }

@@ -98,9 +98,8 @@ const orw_option orw_finetune_options[] = {
      "with prompts and a minibatch: every sample is scored under every prompt, and teaches those that it fits",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.calls", ORW_INT, "calls", "0", 0, 1e7, NULL,
-     "tables only: a budget of reward calls, trial and evaluations included, in place of finetune.rounds and "
-     "evaluate.every. No design is scored twice, best.csv ranks them, and --extend raises the budget "
-     "(docs/designs.md). 0: off",
+     "tables only: a budget of reward calls, one for each design, in place of finetune.rounds and evaluate.every. "
+     "best.csv ranks the designs, and --extend raises the budget (docs/tables.md). 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.call_limit", ORW_INT, "calls", "0", 0, 1e9, NULL,
      "without finetune.calls: end a run before finetune.rounds if another round would score more samples than this, "
@@ -111,7 +110,8 @@ const orw_option orw_finetune_options[] = {
      "exp(-rank / replay) in place of the method's. 0: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.screen", ORW_INT, "", "1", 1, 1000, NULL,
-     "on a budget: candidates that are drawn for each reward call; a Gaussian process chooses among them. 1: off",
+     "on a budget: a round draws this many times finetune.batch candidates; a Gaussian process chooses among them, "
+     "rows of the table and changes of the best designs. 1: off",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.spacing", ORW_REAL, "", "0.15", 0, 100, NULL,
      "screening prefers candidates at least this far from every scored design, as the root mean square over "

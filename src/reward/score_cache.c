@@ -1,6 +1,6 @@
 /* score_cache.c - scores in a search tree, and in text files. A line has a checksum of its rest, a digest of reward and
- * sample, the score, and the sample's numbers, which are there for people. Before each call comes a line with a
- * digest of reward and run, and the word "call". */
+ * sample, the score, and the sample's numbers, which are there for people. Version 0.4.0 also wrote lines that end
+ * with the word "call". */
 #include "orw/private/score_cache.h"
 
 #include <dirent.h>
@@ -28,8 +28,6 @@ struct orw_score_cache {
     const orw_config *config;
     char arguments[ORW_MOST_REWARDS][ORW_REWARD_ARGUMENT];
     void *tree;
-    void *lost;            /* a tree whose entries have counts in place of scores */
-    uint64_t run, account; /* digests: of the run that is charged, or 0; of it and the reward that is being called */
 };
 
 static const char call_mark[] = "\tcall\n";
@@ -58,7 +56,6 @@ orw_status orw_score_cache_create(const char *folder, const orw_config *config, 
 void orw_score_cache_destroy(orw_score_cache **cache) {
     if (!*cache) return;
     tdestroy((*cache)->tree, free);
-    tdestroy((*cache)->lost, free);
     free(*cache);
     *cache = NULL;
 }
@@ -100,29 +97,11 @@ orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float
     return insert(&cache->tree, entry_of(cache, key, sample, score));
 }
 
-static float lost_by(const orw_score_cache *self, uint64_t account) {
-    entry *const *found = tfind(&(entry){.digest = account}, &self->lost, compare_entries);
-    return found ? (*found)->score : 0;
-}
-
-static orw_status add_lost(orw_score_cache *self, uint64_t account) {
-    return account ? insert(&self->lost, (entry){account, lost_by(self, account) + 1}) : ORW_OK;
-}
-
-void orw_score_cache_charge_to(orw_score_cache *cache, uint64_t run) {
-    cache->run = run;
-}
-
-int orw_score_cache_lost(const orw_score_cache *cache, uint64_t key, uint64_t run) {
-    return (int)(lost_by(cache, key) + lost_by(cache, key ^ run));
-}
-
 /* ---------------------------------------------------------------- files ----------------------------------------- */
 
 static orw_status load_file(orw_score_cache *self, const char *path) {
     ORW_LOCAL(orw_free) char *line = NULL;
     size_t capacity = 0;
-    uint64_t pending = 0; /* the account of a call that has no score yet */
     orw_status status = ORW_OK;
     FILE *file = orw_open_plain(path);
     if (!file) return ORW_ERR_INPUT;
@@ -131,11 +110,8 @@ static orw_status load_file(orw_score_cache *self, const char *path) {
         const uint64_t checksum = strtoull(line, &rest, 16);
         if (checksum != add_text(0, rest)) continue;
         const uint64_t digest = strtoull(rest, &rest, 16);
-        const bool begins = strcmp(rest, call_mark) == 0;
-        status = begins ? add_lost(self, pending) : insert(&self->tree, (entry){digest, strtof(rest, NULL)});
-        pending = begins ? digest : 0;
+        if (strcmp(rest, call_mark) != 0) status = insert(&self->tree, (entry){digest, strtof(rest, NULL)});
     }
-    if (status == ORW_OK) status = add_lost(self, pending);
     if (ferror(file)) status = orw_error(ORW_ERR_SYSTEM, "%s: cannot be read: %s", path, strerror(errno));
     fclose(file);
     return status;
@@ -166,10 +142,6 @@ static orw_status append_line(const orw_score_cache *self, const char *text, boo
     return orw_error(ORW_ERR_SYSTEM, "%s: cannot be written: %s", self->file, strerror(errno));
 }
 
-orw_status orw_score_cache_record_call(const orw_score_cache *cache) {
-    return append_line(cache, ORW_FORMAT("\t%016" PRIx64 "%s", cache->account, call_mark), false);
-}
-
 static orw_status append(const orw_score_cache *self, entry added, const float *sample, bool durable) {
     enum { FIELD = 24 }; /* characters */
     ORW_LOCAL(orw_free) char *text = malloc((self->size + 3) * FIELD);
@@ -189,8 +161,6 @@ orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw
         entry wanted = entry_of(cache, key, one.x, NAN);
         entry *const *known = tfind(&wanted, &cache->tree, compare_entries);
         if (!known) {
-            cache->account = key ^ cache->run;
-            ORW_CALL(orw_score_cache_record_call(cache));
             const double began = orw_seconds();
             ORW_CALL(reward->score(reward, tape, &one, &wanted.score));
             ORW_CALL(append(cache, wanted, one.x, orw_seconds() - began > slow));

@@ -11,7 +11,6 @@
 
 #include "orw/home.h"
 #include "orw/local.h"
-#include "orw/private/score_cache.h"
 #include "surroundings.h"
 
 enum { PROTOCOL = 1, HEADER = 40 };
@@ -203,13 +202,6 @@ static orw_status ask_once(orw_worker *me, const orw_scored *samples, float *rew
     return status;
 }
 
-static orw_status ask_again(orw_worker *me, const orw_scored *samples, float *reward, orw_child_failure *why) {
-    const orw_score_cache *cache = orw_score_cache_of(me->host->config);
-    *why = ORW_CHILD_BROKEN;
-    if (cache) ORW_CALL(orw_score_cache_record_call(cache));
-    return ask_once(me, samples, reward, why);
-}
-
 /* Asks again where the failure may not be the samples' own. */
 static orw_status ask(orw_worker *me, const orw_scored *samples, float *reward, orw_child_failure *why) {
     /* One that has outlived a stop signal would lose its simulators to the next, and their samples their scores. */
@@ -220,7 +212,7 @@ static orw_status ask(orw_worker *me, const orw_scored *samples, float *reward, 
     for (int again = 0; again < 2 && orw_child_interrupted(me->child); again++) {
         orw_log("%s; it is started again", orw_error_text());
         orw_child_end(&me->child);
-        status = ask_again(me, samples, reward, why);
+        status = ask_once(me, samples, reward, why);
     }
     if (!me->tolerant || (status != ORW_OK && *why == ORW_CHILD_BROKEN)) return status;
     /* It may have ended for a leak of earlier samples, which differ from rank to rank; or it has outlived such a
@@ -229,8 +221,7 @@ static orw_status ask(orw_worker *me, const orw_scored *samples, float *reward, 
     const bool hit = signalled != orw_signals_asked();
     if (!(ended && worn) && !hit) return status;
     if (hit || *why != ORW_CHILD_RAISED) orw_child_end(&me->child);
-    /* A budget is not charged for a crash's second call, or the rounds would depend on the number of ranks. */
-    return (hit ? ask_again : ask_once)(me, samples, reward, why);
+    return ask_once(me, samples, reward, why);
 }
 
 static orw_scored part_of(const orw_reward_host *host, const orw_scored *samples, int first, int count) {

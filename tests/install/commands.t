@@ -54,7 +54,8 @@ is "$(cat "$share/page.md")" "$(cat expected)" "how a page is rewritten"
 mkdir few
 for tool in bash sh env awk grep sed dirname basename readlink realpath id sort cut perl; do ln -s "$(command -v $tool)" few; done
 fails "^orw reproduce: mpirun: not found.*MPIRUN=" "no launcher" env PATH="$here/few" "$orw" reproduce
-fails "^orw reproduce: gnuplot: not found.*orw reproduce run works without" "no gnuplot" env PATH="$here/few" MPIRUN=sh "$orw" reproduce
+rm few/perl
+fails "^orw reproduce: perl: not found.*orw reproduce run works without" "no perl" env PATH="$here/few" MPIRUN=sh "$orw" reproduce
 fails "^orw report: $here/none: no results there" "no results" "$orw" report none
 fails "two folders" "two folders" "$orw" figures one --out two
 fails "inside the installation" "called in the installation" env -C "$share" "$orw" reproduce

@@ -93,7 +93,7 @@ printf 'reward\tbase 1\nkind\tpyt' >> out/designs/rewards.txt
 : > calls
 # shellcheck disable=SC2086
 run $ORW_MPIRUN -n 2 "$BUILD/bin/finetune" my.conf --out out --extend --keep-scores
-is "$(made) $(of_first_unit)" "0 9 39 of 39" "is passed over, as is a torn record, when --keep-scores continues the run on two ranks"
+is "$(made) $(of_first_unit)" "0 10 40 of 40" "is passed over, as is a torn record, when --keep-scores continues the run on two ranks"
 like "$("$BUILD/bin/orw" info ${best%/*}/policy.h5)" 'scores_kept_through  *sim.py' "the provenance has the change"
 is "$(compared) $(compared --keep-scores)" "same same" "and the option is needed only once"
 

@@ -26,11 +26,4 @@ orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float
 orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw_reward *reward, orw_tape *tape,
                                  const orw_scored *samples, float *scores);
 
-/* A call is lost if it began and left no score. Calls are charged to a run, by a digest, or with 0 to all runs. */
-void orw_score_cache_charge_to(orw_score_cache *cache, uint64_t run);
-/* orw_score_cache_score records that a call begins. A reward that then repeats the call records that too. */
-orw_status orw_score_cache_record_call(const orw_score_cache *cache);
-/* The lost calls that the files showed when they were loaded: those of the run, and those of all runs. */
-int orw_score_cache_lost(const orw_score_cache *cache, uint64_t key, uint64_t run);
-
 #endif

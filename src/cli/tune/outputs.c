@@ -63,13 +63,11 @@ int orw_tune_write_outputs(const tune_request *request, const tune_settings *set
     if (status == 0)
         status = settings->table ? write_designs(request->out, run) : write_images(request->out, settings, run);
     if (status != 0) return status;
-    if (!is_on_path("gnuplot")) { /* as on many compute nodes */
-        orw_warn("report.html needs gnuplot; where that is installed, `orw report %s` writes it", request->out);
-        return 0;
-    }
     status = RUN_ORW(run, "report", request->out, "--quiet");
     if (status == ORW_EXIT_STOPPED) return status;
     if (status != 0) orw_warn("report.html could not be written; `orw report %s` tries again", request->out);
+    if (status == 0 && !is_on_path("gnuplot")) /* as on many compute nodes */
+        orw_warn("report.html has no curves; where gnuplot is installed, `orw report %s` adds them", request->out);
     run->reported = status == 0;
     return 0;
 }
