@@ -26,6 +26,8 @@ END
 run readme digits-latent "$small --minimise --calls 530 --jobs 2"
 is "$status" 0 "a model and a Python file" || tap_show stderr "$err"
 for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/mine/$file" "$file is at the top"; done
+like "$(tr -d '\n' < results/mine/report.html)" "<h1>digits-latent, .*minimise mine.py</h1>.\{0,99\}mean reward</dt><dd>$(summary 'mean reward')<" \
+    "the report names model and reward, and begins with the summary"
 if command -v gnuplot > /dev/null; then
     like "$(grep -o '.\{9\}α from 0.1' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
 fi

@@ -57,50 +57,50 @@ static double standard_error(const rewards *of) {
     return gsl_stats_float_sd(of->values, 1, of->count) / sqrt((double)of->count);
 }
 
-static void print_change(const char *name, double before, double after) {
+static void print_change(FILE *to, const char *name, double before, double after) {
     int digits = 4;
     while (digits < 8 && before != after && fabs(after - before) < fabs(before) * pow(10, 2 - digits)) digits++;
-    printf("%-15s%.*g before, %.*g after\n", name, digits, before + 0.0, digits, after + 0.0); /* + 0.0: no -0 */
+    fprintf(to, "%-15s%.*g before, %.*g after\n", name, digits, before + 0.0, digits, after + 0.0); /* + 0.0: no -0 */
 }
 
-static void print_rewards(const rewards *before, const rewards *after, double sign, bool table) {
+static void print_rewards(FILE *to, const rewards *before, const rewards *after, double sign, bool table) {
     const size_t m = before->count, n = after->count;
     if (m == 0 || n == 0) {
-        printf("%-15s%zu samples got a score before, %zu after\n", "reward", m, n);
+        fprintf(to, "%-15s%zu samples got a score before, %zu after\n", "reward", m, n);
         return;
     }
-    print_change("mean reward", sign * gsl_stats_float_mean(before->values, 1, m),
+    print_change(to, "mean reward", sign * gsl_stats_float_mean(before->values, 1, m),
                  sign * gsl_stats_float_mean(after->values, 1, n));
     if (m > 1 && n > 1 && !table)
-        printf("%-15sstandard errors %.2g and %.2g, from %zu and %zu samples\n", "", standard_error(before),
-               standard_error(after), m, n);
-    print_change("median reward", sign * gsl_stats_float_median_from_sorted_data(before->values, 1, m),
+        fprintf(to, "%-15sstandard errors %.2g and %.2g, from %zu and %zu samples\n", "", standard_error(before),
+                standard_error(after), m, n);
+    print_change(to, "median reward", sign * gsl_stats_float_median_from_sorted_data(before->values, 1, m),
                  sign * gsl_stats_float_median_from_sorted_data(after->values, 1, n));
     if (table) return; /* a search chooses its designs, so they are no random samples */
-    printf("%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n", "win rate",
-           100 * win_rate(before, after), n);
+    fprintf(to, "%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n",
+            "win rate", 100 * win_rate(before, after), n);
     if (!beats_chance(before, after))
-        printf("%-15sThe model has learnt nothing beyond chance. Try more --calls, or a smoother reward.\n", "");
+        fprintf(to, "%-15sThe model has learnt nothing beyond chance. Try more --calls, or a smoother reward.\n", "");
 }
 
-static orw_status print_diversity(const char *name, const char *whose, const char *folder) {
+static orw_status print_diversity(FILE *to, const char *name, const char *whose, const char *folder) {
     ORW_LOCAL(orw_cli_table_free) cli_table table = {0};
     int column = 0;
     const char *path = ORW_FORMAT("%s/run.h5", folder);
     ORW_CALL(orw_cli_table_read(path, "evaluation", &table));
     ORW_CALL(orw_cli_table_column(&table, "pairwise_variance", &column));
     if (table.rows == 0 || !(table.values[column] > 0)) return ORW_OK;
-    printf("%-15s%s samples have %.0f%% of the base model's variance\n", name, whose,
-           100 * table.values[(table.rows - 1) * table.columns + column] / table.values[column]);
+    fprintf(to, "%-15s%s samples have %.0f%% of the base model's variance\n", name, whose,
+            100 * table.values[(table.rows - 1) * table.columns + column] / table.values[column]);
     return ORW_OK;
 }
 
-static void print_quality(const char *lines) {
+static void print_quality(FILE *to, const char *lines) {
     for (const char *name = "quality"; *lines; name = "", lines += strcspn(lines, "\n"), lines += *lines != '\0')
-        printf("%-15s%.*s\n", name, (int)strcspn(lines, "\n"), lines);
+        fprintf(to, "%-15s%.*s\n", name, (int)strcspn(lines, "\n"), lines);
 }
 
-static orw_status print_calls(const tune_settings *settings, const tune_run *run) {
+static orw_status print_calls(FILE *to, const tune_settings *settings, const tune_run *run) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     ORW_CALL(orw_dictionary_create(&about));
     if (settings->table) ORW_CALL(orw_cli_provenance(ORW_FORMAT("%s/policy.h5", run->folder), about));
@@ -108,54 +108,71 @@ static orw_status print_calls(const tune_settings *settings, const tune_run *run
     const char *in_table = orw_dictionary_get(about, "best_reward_in_table");
     const char *evaluated_on = orw_dictionary_get(about, "evaluated_on");
     const long counted = orw_calls_counted(run->folder);
-    if (evaluated_on) printf("%-15sthese compare %s\n", "", evaluated_on);
+    if (evaluated_on) fprintf(to, "%-15sthese compare %s\n", "", evaluated_on);
     if (best)
-        printf("%-15s%.7g%s\n", "best design", atof(best),
-               in_table ? ORW_FORMAT("; the table's own best has %.7g", atof(in_table)) : "");
+        fprintf(to, "%-15s%.7g%s\n", "best design", atof(best),
+                in_table ? ORW_FORMAT("; the table's own best has %.7g", atof(in_table)) : "");
     if (calls)
-        printf("%-15s%s\n", "reward calls", calls);
+        fprintf(to, "%-15s%s\n", "reward calls", calls);
     else if (counted && orw_dictionary_get(settings->keys, "finetune.call_limit"))
-        printf("%-15sat most %ld\n", "reward calls", counted);
+        fprintf(to, "%-15sat most %ld\n", "reward calls", counted);
     else
-        printf("%-15sat most %ld%s\n", "reward calls", settings->calls,
-               run->resumed ? ", and some again for each restart" : "");
+        fprintf(to, "%-15sat most %ld%s\n", "reward calls", settings->calls,
+                run->resumed ? ", and some again for each restart" : "");
     return ORW_OK;
 }
 
-static orw_status print_control(const tune_settings *settings, const tune_run *run, const rewards *tuned, double sign) {
+static orw_status print_control(FILE *to, const tune_settings *settings, const tune_run *run, const rewards *tuned,
+                                double sign) {
     const char *variate = orw_dictionary_get(settings->keys, "weight.control_variate");
     const char *ess = orw_dictionary_get(settings->keys, "weight.target_ess");
     const bool random = variate && atof(variate) >= 1 && ess && atof(ess) > 0;
     ORW_LOCAL(free_rewards) rewards control = {0};
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->control), &control));
     if (control.count == 0 || tuned->count == 0) {
-        printf("%-15s%zu samples got a score, on a budget of its own\n", "control", control.count);
+        fprintf(to, "%-15s%zu samples got a score, on a budget of its own\n", "control", control.count);
         return ORW_OK;
     }
-    printf("%-15smean reward %.4g after training %s, on a budget of its own\n", "control",
-           sign * gsl_stats_float_mean(control.values, 1, control.count) + 0.0,
-           random ? "on a random reward" : "without the reward");
+    fprintf(to, "%-15smean reward %.4g after training %s, on a budget of its own\n", "control",
+            sign * gsl_stats_float_mean(control.values, 1, control.count) + 0.0,
+            random ? "on a random reward" : "without the reward");
     if (settings->table) return ORW_OK;
-    printf("%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "", 100 * win_rate(&control, tuned),
-           beats_chance(&control, tuned) ? "" : ", which shows no gain from the reward");
-    return print_diversity("", "the control's", run->control);
+    fprintf(to, "%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "",
+            100 * win_rate(&control, tuned),
+            beats_chance(&control, tuned) ? "" : ", which shows no gain from the reward");
+    return print_diversity(to, "", "the control's", run->control);
 }
 
-orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run) {
+static orw_status print_comparison(FILE *to, const tune_request *request, const tune_settings *settings,
+                                   const tune_run *run) {
     ORW_LOCAL(free_rewards) rewards before = {0}, after = {0};
     ORW_CALL(read_rewards(ORW_FORMAT("%s/../base/samples/final.h5", run->folder), &before));
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->folder), &after));
+    const double sign = request->minimise ? -1 : 1;
+    print_rewards(to, &before, &after, sign, settings->table);
+    if (!settings->table) ORW_CALL(print_diversity(to, "diversity", "the", run->folder));
+    print_quality(to, run->quality);
+    ORW_CALL(print_calls(to, settings, run));
+    return *run->control ? print_control(to, settings, run, &after, sign) : ORW_OK;
+}
+
+orw_status orw_tune_save_summary(const tune_request *request, const tune_settings *settings, const tune_run *run) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    size_t length = 0;
+    FILE *to = open_memstream(&text, &length);
+    if (!to) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    const orw_status status = print_comparison(to, request, settings, run);
+    if (fclose(to) != 0) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    return status != ORW_OK ? status : orw_replace_file(ORW_FORMAT("%s/tune/summary.txt", request->out), text, length);
+}
+
+orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run) {
     const char *clamp = orw_dictionary_get(settings->keys, "finetune.clamp");
     if (settings->earlier_defaults && clamp && strcmp(clamp, "true") == 0)
         orw_warn("version 0.4.0 evaluated pictures with pixels beyond -1 and 1; if those mislead your reward, the "
                  "comparison below is wrong, and another --out gives the right one");
     putchar('\n');
-    const double sign = request->minimise ? -1 : 1;
-    print_rewards(&before, &after, sign, settings->table);
-    if (!settings->table) ORW_CALL(print_diversity("diversity", "the", run->folder));
-    print_quality(run->quality);
-    ORW_CALL(print_calls(settings, run));
-    if (*run->control) ORW_CALL(print_control(settings, run, &after, sign));
+    ORW_CALL(print_comparison(stdout, request, settings, run));
     printf("%-15s%s/%s, beside policy.h5%s\n", "results", request->out,
            settings->table ? "best.csv" : "before-after.png",
            run->reported ? ", samples.h5 and report.html" : " and samples.h5");

@@ -71,5 +71,7 @@ int orw_tune_judge_quality(const tune_settings *settings, tune_run *run);
 
 /* summary.c: what the run has achieved, on standard output. */
 orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run);
+/* The same comparison into OUT/tune/summary.txt, with which report.html begins. */
+orw_status orw_tune_save_summary(const tune_request *request, const tune_settings *settings, const tune_run *run);
 
 #endif
