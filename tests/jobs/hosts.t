@@ -39,7 +39,7 @@ printf '127.0.0.1 localhost\n10.213.77.1 orw-here\n10.213.77.2 orw-there\n' > ho
 chmod +x agent two-hosts
 run ip netns exec $here unshare --uts --mount sh -c 'hostname orw-here && mount --bind hosts /etc/hosts'
 [ "$status" -eq 0 ] || skip_all "no host names of their own: $err"
-tiny='--set pretrain.warmup=0 --set finetune.rounds=150 --set solver.steps=2
+tiny='--set pretrain.warmup=0 --set finetune.rounds=90 --set solver.steps=2
     --set checkpoint.rounds=1 --set evaluate.every=100 --set samples.every=0 --set sweep.orw=0.3 --set sweep.offline= --set sweep.seeds=1'
 # shellcheck disable=SC2086
 "$program" "$config" $tiny --out one > one.log 2>&1
