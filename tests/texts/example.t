@@ -10,7 +10,7 @@ ln -s "$BUILD" build
 awk '/^```/ { fences++; next } fences == 1' "$ORW_ROOT/docs/rewards.md" > commands
 is "$(wc -l < commands)" 3 "the first example has three commands"
 while read -r line; do
-    case $line in *finetune\ *) line="$line --set finetune.rounds=2 --set finetune.batch=16 --set finetune.rate=5e-4 --set behaviour.ema=0.5 --set evaluate.count=8" ;; esac
+    case $line in *finetune\ *) line="$line --set finetune.rounds=1 --set finetune.updates_per_round=16 --set finetune.batch=16 --set finetune.rate=5e-4 --set behaviour.ema=0.5 --set evaluate.count=8" ;; esac
     run sh -c "$line" < /dev/null
     is "$status" 0 "$line" || tap_show stderr "$err"
 done < commands
