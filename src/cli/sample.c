@@ -11,7 +11,6 @@
 #include <string.h>
 
 #include "images.h"
-#include "orw/private/allocation.h"
 #include "orw/private/space.h"
 #include "prompts.h"
 
@@ -448,7 +447,7 @@ int orw_cli_sample(int argc, char **argv) {
     if (asked.label >= 0 && asked.prompt)
         return orw_cli_status(orw_error(ORW_ERR_INPUT, "--label: not together with --prompt"));
     asked.out = place;
-    status = orw_comm_begin_program(NULL, NULL, &comm);
+    status = orw_comm_begin(NULL, NULL, &comm);
     if (status == ORW_OK && orw_comm_size(comm) > 1)
         status = orw_error(ORW_ERR_INPUT, "orw sample: started as %d processes, expected one", orw_comm_size(comm));
     if (status == ORW_OK) status = sample(comm, &asked);

@@ -99,23 +99,6 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
     return is_there ? ORW_OK : watch_nodes(made); /* who began MPI decides when his program ends */
 }
 
-/* Without a launcher Open MPI 4.1 starts a daemon, which takes longer than many a command and serves only to spawn
- * processes. Programs without a daemon would all have one session folder, and remove it under each other. */
-orw_status orw_comm_begin_program(int *argc, char ***argv, orw_comm **comm) {
-#if OMPI_MAJOR_VERSION == 4 && OMPI_MINOR_VERSION >= 1
-    static const char isolated[] = "OMPI_MCA_ess_singleton_isolated", folders[] = "OMPI_MCA_orte_create_session_dirs";
-    if (!orw_task_is_launched() && !orw_first_variable(ORW_NAMES(isolated, folders))) {
-        setenv(isolated, "1", 1);
-        setenv(folders, "0", 1);
-        const orw_status status = orw_comm_begin(argc, argv, comm);
-        unsetenv(isolated);
-        unsetenv(folders);
-        return status;
-    }
-#endif
-    return orw_comm_begin(argc, argv, comm);
-}
-
 orw_status orw_comm_alone(orw_comm **comm) {
     *comm = calloc(1, sizeof **comm);
     if (!*comm) return orw_error(ORW_ERR_SYSTEM, "out of memory");

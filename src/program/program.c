@@ -4,7 +4,6 @@
 
 #include "frame.h"
 #include "orw/home.h"
-#include "orw/private/allocation.h"
 #include "orw/private/driver.h"
 #include "orw/private/reward_history.h"
 #include "orw/version.h"
@@ -249,7 +248,7 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
 static orw_status begin(orw_program *program, bool question, int argc, char **argv) {
     ORW_CALL(orw_cpu_prepare(argc, argv));
     ORW_CALL(orw_signals_catch());
-    if (!question) return orw_comm_begin_program(&argc, &argv, &program->comm);
+    if (!question) return orw_comm_begin(&argc, &argv, &program->comm);
     if (!orw_comm_is_first() && (!freopen("/dev/null", "w", stdout) || !freopen("/dev/null", "w", stderr)))
         return orw_error(ORW_ERR_SYSTEM, "/dev/null: cannot be opened");
     return orw_comm_alone(&program->comm);

@@ -6,7 +6,7 @@
 #include <sched.h>
 #include <stdbool.h>
 
-#include "orw/parallel.h"
+#include "orw/base.h"
 
 /* ---------------------------------------------------------------- the allocation -------------------------------- */
 
@@ -35,8 +35,6 @@ bool orw_task_has_other_runs(void);
 /* For a command that starts its own ranks, which the message calls `what`: ORW_ERR_INPUT if a launcher has started the
  * same command several times. */
 orw_status orw_task_check_single(const char *what);
-/* orw_comm_begin for a program that never calls MPI_Comm_spawn. Without a launcher it starts faster. */
-orw_status orw_comm_begin_program(int *argc, char ***argv, orw_comm **comm);
 
 /* mpirun binds a rank to one core, and whatever the rank starts inherits that. Between these two calls this thread may
  * use all of its launcher's cores, if the ranks leave some idle or OMP_NUM_THREADS asks for more than the rank has. */
