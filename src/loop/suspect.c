@@ -55,7 +55,7 @@ bool orw_is_suspect(const orw_rewards *rewards, const orw_table *table, const do
     if (table->rows == 0 || !has_risen(table, row)) return false;
     bool fallen = false;
     for (int p = rewards->trained; p < rewards->count; p++) {
-        if (!has_fallen(table, row, &rewards->part[p])) continue;
+        if (rewards->part[p].weight < 0 || !has_fallen(table, row, &rewards->part[p])) continue;
         warn(table, row, &rewards->part[p]);
         fallen = true;
     }

@@ -308,7 +308,7 @@ static orw_status watch_probability(orw_rewards *rewards) {
         if (!orw_even_digit_has_other_score(trained)) continue;
         ORW_CALL(orw_reward_open_model(trained->name, trained->with, &part->reward));
         snprintf(part->reward->label, sizeof part->reward->label, "p_even");
-        part->weight = 1;
+        part->weight = rewards->part[p].weight; /* negative: it is meant to fall */
         rewards->count++;
         name_column(rewards, "watched");
         break;

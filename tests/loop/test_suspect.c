@@ -89,6 +89,10 @@ int main(void) {
         ok(orw_is_suspect(&rewards, table, row) == cases[i].suspect, "%s: %s",
            cases[i].suspect ? "suspect" : "not suspect", cases[i].why);
     }
+    orw_rewards opposite = rewards;
+    opposite.part[1].weight = -1;
+    fill(table, &(evaluation){2, 0, 1, 1}, row);
+    ok(!orw_is_suspect(&opposite, table, row), "not suspect: a watched reward falls that has the opposite sign");
     orw_log_enable(true);
     ok(!warned(&rewards, table, &(evaluation){2, 1, 1, 0.4}), "samples that have become alike are told of elsewhere");
     ok(warned(&rewards, table, &(evaluation){2, 0, 1, 0.4}), "that a watched reward has fallen is said");
