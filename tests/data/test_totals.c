@@ -67,6 +67,11 @@ static void subtotal(int i, double *x) {
     x[1] = x[0] + x[2];
 }
 
+static void last_subtotal(int i, double *x) {
+    exact(i, x);
+    x[5] = x[0] + x[2];
+}
+
 static void wide(int i, double *x) {
     shares(i % 25, x, 30, 1, 100, 0.01);
 }
@@ -215,6 +220,9 @@ int main(void) {
         {"a part on a log scale", exact, "data.types=c0=log", 6, 1, 0, 2, 3, 100, 200},
         {"a part that is made whole", exact, "data.types=c0=integer", 6, 1, 0, 2, 3, 100, 200},
         {"a subtotal", subtotal, "", 6, 2, 0, 2, 3, 100, 150},
+        {"a fixed subtotal", last_subtotal, "data.fix=c5=65", 6, 2, 0, 2, 3, 100, 150},
+        {"a fixed part beside a subtotal", subtotal, "data.fix=c4=35", 6, 2, 0, 2, 3, 100, 150},
+        {"a bounded subtotal", last_subtotal, "data.fix=c5<=55", 6, 2, 0, 2, 3, 100, 200},
         {"more columns than different rows", wide, "", 32, 1, 0, 1, 30, 100, 150},
         {"lifted", exact, "data.types=c2=free", 6, 0, 0, 0, 0, 0, 0},
         {"not in every row", one_typo, "", 6, 0, 0, 0, 0, 0, 0},

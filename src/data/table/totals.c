@@ -14,7 +14,6 @@ static bool read_part(json_t *json, const orw_columns *columns, int number, int 
         return false;
     while (part->column < columns->count && strcmp(columns->names[part->column], part->name) != 0) part->column++;
     if (part->column == columns->count || last[part->column] == number || fabs(example) > FLT_MAX) return false;
-    part->shared = last[part->column] > 0;
     part->example = (float)example;
     part->json = json;
     last[part->column] = number;

@@ -12,7 +12,6 @@ typedef struct orw_total_part {
     int column, sign;
     double spread; /* the column's standard deviation */
     float example; /* the examples of all parts meet all totals */
-    bool shared;   /* an earlier total has this column too, and decides it */
     json_t *json;  /* borrowed */
     /* The caller of orw_totals_parse sets these. */
     const orw_column_type *type;

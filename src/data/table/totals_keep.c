@@ -6,6 +6,7 @@
  * standardised row. Whole numbers are rounded by largest remainder. */
 #include <float.h>
 #include <math.h>
+#include <string.h>
 
 #include "totals.h"
 
@@ -139,7 +140,8 @@ static term make_term(const orw_total_part *part, double t, float value) {
     return x;
 }
 
-static bool keep_total(const orw_total *total, const double *t, float *row) {
+/* decided[columns]: an earlier total has this column too, so it stays. */
+static bool keep_total(const orw_total *total, const bool *decided, const double *t, float *row) {
     search s; /* too large to fill with zeros for every row */
     bool only_levels = true;
     s.sum = total->sum;
@@ -149,7 +151,7 @@ static bool keep_total(const orw_total *total, const double *t, float *row) {
     s.row = row;
     for (const orw_total_part *part = total->parts; part < total->parts + total->count; part++) {
         const float value = row[part->column];
-        if (part->constant || part->shared) {
+        if (part->constant || decided[part->column]) {
             s.sum -= part->sign * (double)value;
             s.slack += FLT_EPSILON * fabsf(value);
             continue;
@@ -168,8 +170,30 @@ static bool keep_total(const orw_total *total, const double *t, float *row) {
     return isfinite(s.least_cost);
 }
 
+/* Returns how many were kept before one failed. */
+static int keep_in_order(const orw_totals *totals, const int *order, const double *t, float *row) {
+    bool decided[ORW_MOST_COLUMNS];
+    for (int k = 0; k < totals->part_count; k++) decided[totals->parts[k].column] = false;
+    for (int i = 0; i < totals->count; i++) {
+        const orw_total *total = &totals->total[order[i]];
+        if (!keep_total(total, decided, t, row)) return i;
+        for (int k = 0; k < total->count; k++) decided[total->parts[k].column] = true;
+    }
+    return totals->count;
+}
+
+/* Earlier totals may leave a later one no room, as a mixture does to its fixed subtotal. That one then goes first. */
 bool orw_totals_keep(const orw_totals *totals, const double *t, float *row, int *unmet) {
-    for (*unmet = 0; *unmet < totals->count; ++*unmet)
-        if (!keep_total(&totals->total[*unmet], t, row)) return false;
-    return true;
+    enum { MOST_ORDERS = 16 };
+    int order[ORW_MOST_COLUMNS];
+    for (int i = 0; i < totals->count; i++) order[i] = i;
+    for (int tried = 0; tried < MOST_ORDERS; tried++) {
+        const int kept = keep_in_order(totals, order, t, row);
+        if (kept == totals->count) return true;
+        *unmet = order[kept];
+        if (kept == 0) break;
+        memmove(order + 1, order, (size_t)kept * sizeof *order);
+        order[0] = *unmet;
+    }
+    return false;
 }
