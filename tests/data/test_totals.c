@@ -184,7 +184,9 @@ static void test_refusals(void) {
     ok(open_made(exact, 6, "data.fix=c0=99", NULL, &set) == ORW_ERR_INPUT &&
            strstr(orw_error_text(), "c0 + c2 + c4 = 100") && strstr(orw_error_text(), "data.fix"),
        "refused: %s", orw_error_text());
-    if (open_made(exact, 6, "", NULL, &set) != ORW_OK) return;
+    ok(open_made(lattice, 6, "data.fix=c4=30", NULL, &set) == ORW_ERR_INPUT && strstr(orw_error_text(), "c2=real"),
+       "where levels are in the way: %s", orw_error_text());
+    if (!ok(open_made(exact, 6, "", NULL, &set) == ORW_OK, "without bounds")) return;
     char *text = ORW_FORMAT("%s", orw_tabular_of(set)->columns->text);
     memcpy(strstr(strstr(text, "totals"), "c2"), "c9", 2);
     ok(orw_columns_parse(text, &columns) == ORW_ERR_INPUT, "a stored total needs its columns");

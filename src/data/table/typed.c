@@ -129,10 +129,15 @@ static void enforce_constraints(orw_table_draft *draft, float *x) {
 
 static orw_status refuse_total(const orw_table_draft *draft, const orw_totals *totals, int unmet) {
     const orw_total *total = &totals->total[unmet];
-    return orw_error(ORW_ERR_INPUT,
-                     "%s: found %s in every row, expected bounds and values that allow it; widen them in data.fix, or "
-                     "lift the total with %s=free in data.types",
-                     draft->path, ORW_TOTAL_TEXT(total), total->parts[0].name);
+    char levels[ORW_FORMATTED] = "";
+    for (const orw_total_part *part = total->parts; part < total->parts + total->count; part++)
+        if (part->type->kind == ORW_COLUMN_LEVELS && !part->type->constrained)
+            orw_format(levels, "allow numbers between the levels with %s=real, ", part->name);
+    return orw_error(
+        ORW_ERR_INPUT,
+        "%s: found %s in every row, expected bounds and values that allow it; widen them in data.fix, %sor "
+        "lift the total with %s=free in data.types",
+        draft->path, ORW_TOTAL_TEXT(total), levels, total->parts[0].name);
 }
 
 /* Moves the rows that rounding or data.fix has changed back to the totals. One that cannot be moved becomes like the
