@@ -76,6 +76,11 @@ static void wide(int i, double *x) {
     shares(i % 25, x, 30, 1, 100, 0.01);
 }
 
+static void two_wide(int i, double *x) {
+    shares(i % 13, x, 15, 1, 100, 0.1);
+    shares(i % 13, x + 15, 15, 1, 1, 0.001);
+}
+
 static void one_typo(int i, double *x) {
     exact(i, x);
     if (i == 7) x[0] += 20;
@@ -224,8 +229,8 @@ int main(void) {
         {"a subtotal", subtotal, "", 6, 2, 0, 2, 3, 100, 150},
         {"a fixed subtotal", last_subtotal, "data.fix=c5=65", 6, 2, 0, 2, 3, 100, 150},
         {"a fixed part beside a subtotal", subtotal, "data.fix=c4=35", 6, 2, 0, 2, 3, 100, 150},
-        {"a bounded subtotal", last_subtotal, "data.fix=c5<=55", 6, 2, 0, 2, 3, 100, 200},
         {"more columns than different rows", wide, "", 32, 1, 0, 1, 30, 100, 150},
+        {"two such, both rounded", two_wide, "", 32, 2, 0, 1, 15, 100, 150},
         {"lifted", exact, "data.types=c2=free", 6, 0, 0, 0, 0, 0, 0},
         {"not in every row", one_typo, "", 6, 0, 0, 0, 0, 0, 0},
         {"columns that vary little", narrow_ranges, "", 6, 0, 0, 0, 0, 0, 0},

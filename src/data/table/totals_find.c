@@ -305,13 +305,13 @@ static orw_status try_run(finder *f, const prefix *from, const prefix *to, bool 
     return try_total(f, found);
 }
 
-/* The columns that no total has are kept on a stack, so the shortest runs are found, and their neighbours then meet. */
-static orw_status find_in_runs(finder *f) {
+/* The columns that no total has are kept on a stack, so the shortest runs are found, and their neighbours then meet.
+ * Of rounded runs only one is found, which *rounded tells. */
+static orw_status find_in_runs(finder *f, bool *rounded) {
     ORW_LOCAL(orw_free) prefix *stack = calloc((size_t)f->count + 1, sizeof *stack);
     if (!stack) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to look for totals", f->draft->path);
     int top = 0, first = 0, end = 0;
     bool found;
-    f->work = 0;
     for (int k = 0; k < f->count; k++) {
         if (f->columns[k].used) continue;
         stack[top++].next = k;
@@ -330,7 +330,9 @@ static orw_status find_in_runs(finder *f) {
             const double distance = distance_from_whole(&stack[from], &stack[to], least);
             if (distance < least) least = distance, first = from, end = to;
         }
-    return end ? try_run(f, &stack[first], &stack[end], &found) : ORW_OK;
+    f->work += (double)top * top;
+    *rounded = false;
+    return end ? try_run(f, &stack[first], &stack[end], rounded) : ORW_OK;
 }
 
 orw_status orw_draft_find_totals(orw_table_draft *draft) {
@@ -353,5 +355,7 @@ orw_status orw_draft_find_totals(orw_table_draft *draft) {
     list_candidates(&f);
     if (f.count < 2) return ORW_OK;
     if (f.count <= MOST_REGRESSED) ORW_CALL(find_by_regression(&f));
-    return find_in_runs(&f);
+    f.work = 0;
+    for (bool rounded = true; rounded && f.work < most_work;) ORW_CALL(find_in_runs(&f, &rounded));
+    return ORW_OK;
 }
