@@ -19,7 +19,7 @@ like "$err" "resin + filler + solvent = 100" "--prepare prints the schema"
 like "$err" "warning: .*'filler'.*far" "and its warnings"
 run tune
 is "$status $(grep -c "^warning.*'run'" tap.err)" "0 1" "a run warns once" || tap_show stderr "$err"
-is "$(awk -F, 'NR > 1 && (($1 + $2 + $3 - 100) ^ 2 > 1e-8 || ($5 "" == "0402") != ($6 > 1000) || $5 !~ /^0/)' out/best.csv)" "" \
+is "$(awk -F, 'END { if (NR > 1) print "rows" } NR > 1 && (($1 + $2 + $3 - 100) ^ 2 > 1e-8 || ($5 "" == "0402") != ($6 > 1000) || $5 !~ /^0/)' out/best.csv)" rows \
     "every design has the total, and its code as the reward saw it"
 
 run tune --type run=id --prepare
@@ -35,6 +35,12 @@ run tune --prepare
 like "$(types)" 'heat, °C"*=real, resin=free' "the corrections stay, also that of a column which a run has dropped"
 run tune --prepare --type resin=integer
 like "$(types) $(head -n 1 tap.err)" "^.resin=integer, [^r]*=real. warning: out/schema.csv.*resin" "until --type replaces one"
+run tune --prepare --type rosin=real
+like "$status $(tail -n 1 tap.err)" "^2 orw: error: data.types: .*'rosin'" "a wrong --type is not blamed on the file"
+echo 'wax,integer,real: 1..2' >> out/schema.csv
+run tune --prepare
+like "$status $(tail -n 1 tap.err)" "^2 orw: error: out/schema.csv: .*'wax'" "a line for a column that the table lacks is"
+sed -i '$d' out/schema.csv
 sed -i 's/^filler,real,/filler,float,/' out/schema.csv
 fails "schema.csv: line 3.*float" "a type that does not exist" tune --prepare
 cp t.csv out/schema.csv

@@ -43,10 +43,33 @@ static orw_status open_table(const tune_settings *settings, const orw_network *b
     return status;
 }
 
+/* The table's error with these types, or "". They stay in the settings. */
+static orw_status try_types(tune_settings *settings, const orw_network *base, const char *types,
+                            char error[ORW_FORMATTED]) {
+    ORW_LOCAL(orw_dataset_destroy) orw_dataset *table = NULL;
+    ORW_CALL(orw_dictionary_set(settings->keys, "data.types", "%s", types));
+    orw_format(error, "%s", open_table(settings, base, true, &table) == ORW_OK ? "" : orw_error_text());
+    return ORW_OK;
+}
+
+/* The run sees corrections only as data.types, so the errors that they cause are told here, with their file. */
+static orw_status take_corrections(const char *path, const char *types, const orw_network *base,
+                                   tune_settings *settings) {
+    static const char key[] = "data.types: ";
+    const char *asked = ORW_FORMAT("%s", value_of(settings, "data.types"));
+    char with[ORW_FORMATTED], without[ORW_FORMATTED];
+    ORW_CALL(try_types(settings, base, types, with));
+    if (!*with) return ORW_OK;
+    ORW_CALL(try_types(settings, base, asked, without));
+    const bool names_key = strncmp(with, key, strlen(key)) == 0;
+    const bool theirs = !*without || (names_key && strcmp(with, without) != 0);
+    if (!theirs) return orw_error(ORW_ERR_INPUT, "%s", with);
+    return orw_error(ORW_ERR_INPUT, "%s: %s", path, with + (names_key ? strlen(key) : 0));
+}
+
 /* Results depend on the words of data.types. Words that only confirm a guess must not start them again, so the base
  * model's take their place, as long as those give its columns. */
-static orw_status keep_confirmed_types(const tune_request *request, tune_settings *settings) {
-    ORW_LOCAL(orw_network_destroy) orw_network *base = load_base_model(request, settings);
+static orw_status keep_confirmed_types(const orw_network *base, tune_settings *settings) {
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *as_asked = NULL, *as_before = NULL;
     const orw_columns *trained = base ? orw_network_columns(base) : NULL;
     const char *asked = ORW_FORMAT("%s", value_of(settings, "data.types"));
@@ -61,10 +84,12 @@ static orw_status keep_confirmed_types(const tune_request *request, tune_setting
 
 orw_status orw_tune_read_schema(const tune_request *request, tune_settings *settings,
                                 orw_schema_corrections *corrections) {
+    const char *path = ORW_FORMAT("%s/schema.csv", request->out);
     if (!has_schema(settings)) return ORW_OK;
-    ORW_CALL(orw_schema_read(ORW_FORMAT("%s/schema.csv", request->out), value_of(settings, "data.types"), corrections));
-    if (corrections->types) ORW_CALL(orw_dictionary_set(settings->keys, "data.types", "%s", corrections->types));
-    return keep_confirmed_types(request, settings);
+    ORW_LOCAL(orw_network_destroy) orw_network *base = load_base_model(request, settings);
+    ORW_CALL(orw_schema_read(path, value_of(settings, "data.types"), corrections));
+    if (corrections->types) ORW_CALL(take_corrections(path, corrections->types, base, settings));
+    return keep_confirmed_types(base, settings);
 }
 
 orw_status orw_tune_write_schema(const tune_request *request, const tune_settings *settings,
