@@ -81,6 +81,12 @@ static void two_wide(int i, double *x) {
     shares(i % 13, x + 15, 15, 1, 1, 0.001);
 }
 
+/* In one row, all parts are rounded up from 5.5 or 14.5. */
+static void many_rounded(int i, double *x) {
+    shares(i, x, 10, 1, 100, 1);
+    for (int k = 0; k < 10 && i == 7; k++) x[k] = k < 5 ? 6 : 15;
+}
+
 static void one_typo(int i, double *x) {
     exact(i, x);
     if (i == 7) x[0] += 20;
@@ -173,7 +179,7 @@ static void test_example(const example *e) {
     for (const float *x = table->rows; x < table->rows + set->count * e->width; x += e->width) {
         float z[WIDEST], row[WIDEST];
         const double deviation = fabs(sum_of(e, x) - e->sum);
-        off += deviation > 0.02 * e->sum;
+        off += deviation > fmax(0.02, 0.005 * e->count) * e->sum;
         orw_columns_standardise(table->columns, 1, x, z);
         orw_columns_restore(table->columns, 1, z, row);
         for (int c = 0; c < e->width; c++) moved += fabsf(row[c] - x[c]) > deviation + 1e-3 * fmax(e->sum, 50);
@@ -231,6 +237,7 @@ int main(void) {
         {"a fixed part beside a subtotal", subtotal, "data.fix=c4=35", 6, 2, 0, 2, 3, 100, 150},
         {"more columns than different rows", wide, "", 32, 1, 0, 1, 30, 100, 150},
         {"two such, both rounded", two_wide, "", 32, 2, 0, 1, 15, 100, 150},
+        {"many rounded parts", many_rounded, "", 12, 1, 0, 1, 10, 100, 80},
         {"lifted", exact, "data.types=c2=free", 6, 0, 0, 0, 0, 0, 0},
         {"not in every row", one_typo, "", 6, 0, 0, 0, 0, 0, 0},
         {"columns that vary little", narrow_ranges, "", 6, 0, 0, 0, 0, 0, 0},

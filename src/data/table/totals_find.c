@@ -13,9 +13,13 @@
 #include "typed.h"
 
 enum { FEWEST_ROWS = 10, MOST_REGRESSED = 500, SAMPLED_ROWS = 32 };
-static const double rounding = 0.03;  /* of a total: how far rounded or measured parts may add up from it */
 static const double exceptions = 0.1; /* the share of rows that may miss a total of which a warning still tells */
 static const double most_work = 2e8;  /* operations of each search */
+
+/* Of a total: how far measured parts, or parts that are rounded to whole percent, may add up from it. */
+static double rounding(int parts) {
+    return fmin(fmax(0.005 * parts, 0.03), 0.1);
+}
 
 typedef struct candidate {
     int column;
@@ -103,7 +107,7 @@ static double usual_sum(finder *f) {
 
 static bool is_miss(const finder *f, const verdict *v, int row) {
     return fabs(f->sums[row] - v->sum) >
-           rounding * (v->negative ? f->sizes[row] / 2 : fabs(v->sum)) + FLT_EPSILON * f->sizes[row];
+           rounding(v->parts) * (v->negative ? f->sizes[row] / 2 : fabs(v->sum)) + FLT_EPSILON * f->sizes[row];
 }
 
 /* In the rows that meet the total, every part must vary, and their sum far less than they do. */
@@ -324,7 +328,7 @@ static orw_status find_in_runs(finder *f, bool *rounded) {
             if (found) break;
         }
     }
-    double least = rounding; /* rounded shares: the run that comes nearest */
+    double least = rounding(top); /* rounded shares: the run that comes nearest */
     for (int to = 2; to <= top; to++)
         for (int from = 0; from < to - 1; from++) {
             const double distance = distance_from_whole(&stack[from], &stack[to], least);
