@@ -67,8 +67,24 @@ static void subtotal(int i, double *x) {
     x[1] = x[0] + x[2];
 }
 
+static void last_subtotal(int i, double *x) {
+    exact(i, x);
+    x[5] = x[0] + x[2];
+}
+
 static void wide(int i, double *x) {
     shares(i % 25, x, 30, 1, 100, 0.01);
+}
+
+static void two_wide(int i, double *x) {
+    shares(i % 13, x, 15, 1, 100, 0.1);
+    shares(i % 13, x + 15, 15, 1, 1, 0.001);
+}
+
+/* In one row, all parts are rounded up from 5.5 or 14.5. */
+static void many_rounded(int i, double *x) {
+    shares(i, x, 10, 1, 100, 1);
+    for (int k = 0; k < 10 && i == 7; k++) x[k] = k < 5 ? 6 : 15;
 }
 
 static void one_typo(int i, double *x) {
@@ -163,7 +179,7 @@ static void test_example(const example *e) {
     for (const float *x = table->rows; x < table->rows + set->count * e->width; x += e->width) {
         float z[WIDEST], row[WIDEST];
         const double deviation = fabs(sum_of(e, x) - e->sum);
-        off += deviation > 0.02 * e->sum;
+        off += deviation > fmax(0.02, 0.005 * e->count) * e->sum;
         orw_columns_standardise(table->columns, 1, x, z);
         orw_columns_restore(table->columns, 1, z, row);
         for (int c = 0; c < e->width; c++) moved += fabsf(row[c] - x[c]) > deviation + 1e-3 * fmax(e->sum, 50);
@@ -179,7 +195,9 @@ static void test_refusals(void) {
     ok(open_made(exact, 6, "data.fix=c0=99", NULL, &set) == ORW_ERR_INPUT &&
            strstr(orw_error_text(), "c0 + c2 + c4 = 100") && strstr(orw_error_text(), "data.fix"),
        "refused: %s", orw_error_text());
-    if (open_made(exact, 6, "", NULL, &set) != ORW_OK) return;
+    ok(open_made(lattice, 6, "data.fix=c4=30", NULL, &set) == ORW_ERR_INPUT && strstr(orw_error_text(), "c2=real"),
+       "where levels are in the way: %s", orw_error_text());
+    if (!ok(open_made(exact, 6, "", NULL, &set) == ORW_OK, "without bounds")) return;
     char *text = ORW_FORMAT("%s", orw_tabular_of(set)->columns->text);
     memcpy(strstr(strstr(text, "totals"), "c2"), "c9", 2);
     ok(orw_columns_parse(text, &columns) == ORW_ERR_INPUT, "a stored total needs its columns");
@@ -215,7 +233,11 @@ int main(void) {
         {"a part on a log scale", exact, "data.types=c0=log", 6, 1, 0, 2, 3, 100, 200},
         {"a part that is made whole", exact, "data.types=c0=integer", 6, 1, 0, 2, 3, 100, 200},
         {"a subtotal", subtotal, "", 6, 2, 0, 2, 3, 100, 150},
+        {"a fixed subtotal", last_subtotal, "data.fix=c5=65", 6, 2, 0, 2, 3, 100, 150},
+        {"a fixed part beside a subtotal", subtotal, "data.fix=c4=35", 6, 2, 0, 2, 3, 100, 150},
         {"more columns than different rows", wide, "", 32, 1, 0, 1, 30, 100, 150},
+        {"two such, both rounded", two_wide, "", 32, 2, 0, 1, 15, 100, 150},
+        {"many rounded parts", many_rounded, "", 12, 1, 0, 1, 10, 100, 80},
         {"lifted", exact, "data.types=c2=free", 6, 0, 0, 0, 0, 0, 0},
         {"not in every row", one_typo, "", 6, 0, 0, 0, 0, 0, 0},
         {"columns that vary little", narrow_ranges, "", 6, 0, 0, 0, 0, 0, 0},

@@ -13,9 +13,13 @@
 #include "typed.h"
 
 enum { FEWEST_ROWS = 10, MOST_REGRESSED = 500, SAMPLED_ROWS = 32 };
-static const double rounding = 0.03;  /* of a total: how far rounded or measured parts may add up from it */
 static const double exceptions = 0.1; /* the share of rows that may miss a total of which a warning still tells */
 static const double most_work = 2e8;  /* operations of each search */
+
+/* Of a total: how far measured parts, or parts that are rounded to whole percent, may add up from it. */
+static double rounding(int parts) {
+    return fmin(fmax(0.005 * parts, 0.03), 0.1);
+}
 
 typedef struct candidate {
     int column;
@@ -103,7 +107,7 @@ static double usual_sum(finder *f) {
 
 static bool is_miss(const finder *f, const verdict *v, int row) {
     return fabs(f->sums[row] - v->sum) >
-           rounding * (v->negative ? f->sizes[row] / 2 : fabs(v->sum)) + FLT_EPSILON * f->sizes[row];
+           rounding(v->parts) * (v->negative ? f->sizes[row] / 2 : fabs(v->sum)) + FLT_EPSILON * f->sizes[row];
 }
 
 /* In the rows that meet the total, every part must vary, and their sum far less than they do. */
@@ -305,13 +309,13 @@ static orw_status try_run(finder *f, const prefix *from, const prefix *to, bool 
     return try_total(f, found);
 }
 
-/* The columns that no total has are kept on a stack, so the shortest runs are found, and their neighbours then meet. */
-static orw_status find_in_runs(finder *f) {
+/* The columns that no total has are kept on a stack, so the shortest runs are found, and their neighbours then meet.
+ * Of rounded runs only one is found, which *rounded tells. */
+static orw_status find_in_runs(finder *f, bool *rounded) {
     ORW_LOCAL(orw_free) prefix *stack = calloc((size_t)f->count + 1, sizeof *stack);
     if (!stack) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to look for totals", f->draft->path);
     int top = 0, first = 0, end = 0;
     bool found;
-    f->work = 0;
     for (int k = 0; k < f->count; k++) {
         if (f->columns[k].used) continue;
         stack[top++].next = k;
@@ -324,13 +328,15 @@ static orw_status find_in_runs(finder *f) {
             if (found) break;
         }
     }
-    double least = rounding; /* rounded shares: the run that comes nearest */
+    double least = rounding(top); /* rounded shares: the run that comes nearest */
     for (int to = 2; to <= top; to++)
         for (int from = 0; from < to - 1; from++) {
             const double distance = distance_from_whole(&stack[from], &stack[to], least);
             if (distance < least) least = distance, first = from, end = to;
         }
-    return end ? try_run(f, &stack[first], &stack[end], &found) : ORW_OK;
+    f->work += (double)top * top;
+    *rounded = false;
+    return end ? try_run(f, &stack[first], &stack[end], rounded) : ORW_OK;
 }
 
 orw_status orw_draft_find_totals(orw_table_draft *draft) {
@@ -353,5 +359,7 @@ orw_status orw_draft_find_totals(orw_table_draft *draft) {
     list_candidates(&f);
     if (f.count < 2) return ORW_OK;
     if (f.count <= MOST_REGRESSED) ORW_CALL(find_by_regression(&f));
-    return find_in_runs(&f);
+    f.work = 0;
+    for (bool rounded = true; rounded && f.work < most_work;) ORW_CALL(find_in_runs(&f, &rounded));
+    return ORW_OK;
 }
