@@ -143,7 +143,7 @@ orw_status orw_evaluation_run(orw_evaluation *evaluation, orw_table *table, cons
         ORW_CALL(orw_draw_samples(set, &sampler, seed, orw_asks_for(setup->place->config, "finetune.clamp")));
     ORW_CALL(orw_score_samples(set, seed));
     ORW_CALL(measure(evaluation, seed, &solver, row));
-    row[SUSPECT] = orw_is_suspect(setup->rewards, table, row);
+    row[SUSPECT] = (evaluation->designs ? orw_rises_alone : orw_is_suspect)(setup->rewards, table, row);
     ORW_CALL(orw_table_append(table, row));
     const orw_batch decoded = orw_batch_as_images(set);
     return samples_path ? orw_part_samples(setup, &decoded, NULL, samples_path) : ORW_OK;

@@ -76,6 +76,8 @@ bool orw_have_shrunk(double variance, double first);
 /* Does an evaluation, a row of the table to be, show a reward that has risen alone since the table's first one? Where
  * another reward has fallen, and had not in the row before, it is said. */
 bool orw_is_suspect(const orw_rewards *rewards, const orw_table *table, const double *row);
+/* The same by other rewards only, for the best designs of a search, which are bound to be alike. */
+bool orw_rises_alone(const orw_rewards *rewards, const orw_table *table, const double *row);
 /* The batch, as images, with rewards, scores and weights (NULL: none) into a samples file. Collective. */
 orw_status orw_part_samples(const orw_finetune_setup *setup, const orw_batch *batch, const float *weight,
                             const char *path);

@@ -51,7 +51,7 @@ bool orw_have_shrunk(double variance, double first) {
     return variance < 0.5 * first;
 }
 
-bool orw_is_suspect(const orw_rewards *rewards, const orw_table *table, const double *row) {
+bool orw_rises_alone(const orw_rewards *rewards, const orw_table *table, const double *row) {
     if (table->rows == 0 || !has_risen(table, row)) return false;
     bool fallen = false;
     for (int p = rewards->trained; p < rewards->count; p++) {
@@ -59,6 +59,11 @@ bool orw_is_suspect(const orw_rewards *rewards, const orw_table *table, const do
         warn(table, row, &rewards->part[p]);
         fallen = true;
     }
-    return fallen ||
+    return fallen;
+}
+
+bool orw_is_suspect(const orw_rewards *rewards, const orw_table *table, const double *row) {
+    if (orw_rises_alone(rewards, table, row)) return true;
+    return table->rows > 0 && has_risen(table, row) &&
            orw_have_shrunk(value_of(table, row, "pairwise_variance"), orw_table_get(table, 0, "pairwise_variance"));
 }

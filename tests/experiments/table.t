@@ -20,11 +20,13 @@ mkdir examples
 cp "$ORW_ROOT"/examples/beams.* examples
 sed 's/^model.mlp_width = .*/model.mlp_width = 32/; s/^updates = .*/updates = 300/; s/^batch = .*/batch = 64/; s/^rounds = .*/rounds = 6/
     s/^rate = 3e-4/rate = 2e-3/; s/^alpha = .*/alpha = 0.3/' "$ORW_ROOT/examples/table.conf" > examples/table.conf
-grep '^build/bin/' "$ORW_ROOT/docs/tables.md" > commands
+sed 's/^model.mlp_width = .*/model.mlp_width = 8/; s/^updates = .*/updates = 2/; s/^calls = .*/calls = 12/' "$ORW_ROOT/examples/designs.conf" > examples/designs.conf
+grep '^build/bin/' "$ORW_ROOT/docs/tables.md" | sed 's/calls=600/calls=16/' > commands
 while read -r line; do
     run sh -c "$line" < /dev/null
     is "$status" 0 "$line" || tap_show stderr "$err"
 done < commands
+exists results/beams/designs/runs/orw-alpha0.3-seed1/best.csv "the search has written its designs"
 check "the designs are better, in the table's names and units, and have their own rewards" "
 import runpy
 reward = runpy.run_path('examples/beams.py')['reward']

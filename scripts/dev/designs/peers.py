@@ -1,12 +1,11 @@
-"""Other optimisers. Each spends the calls of an Objective; its proposals are clipped to the table's range and rounded."""
+"""Other optimisers. Each spends the calls of an Objective; its proposals are clipped to the table's range, rounded,
+and moved to the table's total, if it has one."""
 from __future__ import annotations
 
 from collections.abc import Callable
 from functools import partial
 
 import numpy as np
-from scipy.spatial.distance import cdist, pdist
-from scipy.stats import rankdata
 
 from problems import Table
 from rewards import Array
@@ -63,50 +62,16 @@ def optuna_study(sampler: str, table: Table, objective: Objective, seed: int) ->
     study = optuna.create_study(direction="maximize", sampler=getattr(optuna.samplers, sampler)(seed=seed))
     while objective.left:
         trial = study.ask(space)
-        score = objective(np.array([[trial.params[name] for name in table.names]], float))[0]
+        score = objective(table.with_total(np.array([[trial.params[name] for name in table.names]], float)))[0]
         study.tell(trial, max(score, objective.scores[np.isfinite(objective.scores)].min(initial=0)))
 
 
-def screen(known: Array, scores: Array, candidates: Array, count: int) -> list[int]:
-    """As src/loop/screen.c."""
-    used = np.union1d(np.argsort(-scores)[:200], np.arange(len(scores))[-200:])
-    x, ranks = known[used], rankdata(scores[used])
-    length = np.median(pdist(x))
-
-    def kernel(points: Array) -> Array:
-        r = np.sqrt(3) * cdist(points, x) / length
-        return np.asarray((1 + r) * np.exp(-r))
-
-    predicted = kernel(candidates) @ np.linalg.solve(kernel(x) + 0.02 * np.eye(len(x)), ranks - ranks.mean())
-    nearest, spacing = cdist(candidates, known).min(axis=1), 0.1 * np.sqrt(x.shape[1])
-    chosen: list[int] = []
-    while len(chosen) < count and nearest.max() > 0:
-        while nearest.max() < spacing:
-            spacing *= 0.8
-        chosen.append(int(np.where(nearest >= spacing, predicted, -np.inf).argmax()))
-        nearest = np.minimum(nearest, np.linalg.norm(candidates - candidates[chosen[-1]], axis=1))
-    return chosen or [0]
-
-
-def gaussian(table: Table, objective: Objective, seed: int) -> None:
-    """Replay and screening with a Gaussian in place of the flow. Its moments are those of the weighted designs, mixed with
-    the table's in the ratio 1 : alpha."""
-    alpha, batch, draws, replay = 0.3, 12, 768, 6
-    rng = np.random.default_rng(seed)
-    prior = np.cov(table.encode(table.rows).T)
-    while objective.left and not np.isfinite(objective.scores).any():
-        objective(table.decode(rng.multivariate_normal(np.zeros(len(prior)), prior, batch)))
-    while objective.left:
-        known = table.encode(objective.rows)
-        weights = np.exp(-rankdata(-objective.scores) / replay) * np.isfinite(objective.scores)
-        mean = np.average(known, axis=0, weights=weights) / (1 + alpha)
-        covariance = (np.cov(known.T, aweights=weights, ddof=0) + alpha * prior) / (1 + alpha)
-        rows = table.decode(rng.multivariate_normal(mean, covariance, draws))
-        objective(rows[screen(known, objective.scores, table.encode(rows), batch)])
+def random_rows(table: Table, objective: Objective, seed: int) -> None:
+    objective(np.random.default_rng(seed).permutation(np.unique(table.rows, axis=0))[: objective.left])
 
 
 PEERS: dict[str, Callable[[Table, Objective, int], None]] = {
-    "gaussian": gaussian,
+    "random-rows": random_rows,
     "cma-es": cma_es,
     "optuna-tpe": partial(optuna_study, "TPESampler"),
     "optuna-gp": partial(optuna_study, "GPSampler"),

@@ -1,4 +1,5 @@
-"""The benchmark's problems. Each has a table, a reward, and a judge that no method sees. They live in the working directory."""
+"""The benchmark's problems. Each has a table, a reward, and a judge that no method sees, unless the reward is exact.
+They live in the working directory."""
 from __future__ import annotations
 
 import importlib
@@ -27,6 +28,8 @@ class Table:
         self.rows = self.rows_of(frame)
         self.low, self.high = self.rows.min(axis=0), self.rows.max(axis=0)
         self.whole = (self.rows == self.rows.round()).all(axis=0)
+        totals = self.rows.sum(axis=1)
+        self.total = totals[0] if np.allclose(totals, totals[0]) else None
         wide = self.one_hot(self.rows)
         self.mean, self.scale = wide.mean(axis=0), wide.std(axis=0)
 
@@ -43,7 +46,14 @@ class Table:
     def decode(self, z: Array) -> Array:
         parts = np.split(z * self.scale + self.mean, np.cumsum(self.widths)[:-1], axis=1)
         rows = np.column_stack([part[:, 0] if part.shape[1] == 1 else part.argmax(axis=1) for part in parts])
-        return np.asarray(np.where(self.whole, rows.round(), rows).clip(self.low, self.high))
+        return self.with_total(np.where(self.whole, rows.round(), rows).clip(self.low, self.high))
+
+    def with_total(self, rows: Array) -> Array:
+        """Where the table's rows have one total, the nearest rows that have it and no negative part."""
+        if self.total is None:
+            return rows
+        excess = (np.cumsum(-np.sort(-rows), axis=1) - self.total) / np.arange(1, rows.shape[1] + 1)
+        return np.asarray((rows - excess.max(axis=1, keepdims=True)).clip(0))
 
 
 def write_boosted_trees(problem: str, x: Array, y: Array, **more: Any) -> None:
@@ -151,6 +161,32 @@ def true_yield(rows: Array) -> Array:
     return np.asarray(100 * selectivity * (1 - np.exp(-rate * hours)) * np.exp(-loss))
 
 
+# ---- proteins: made-up variants with one of 20 residues at each of four sites. The table has 2,000 of the 160,000.
+
+
+def write_proteins(path: str) -> None:
+    rng = np.random.default_rng(0)
+    traits = rng.normal(size=(20, 3))  # similar residues act alike
+    single = 0.3 * rng.normal(size=(4, 3)) @ traits.T + 0.4 * rng.normal(size=(4, 20))
+    pair = 0.08 * traits @ rng.normal(size=(4, 4, 3, 3)) @ traits.T + 0.15 * rng.normal(size=(4, 4, 20, 20))
+    np.savez("proteins.npz", single=single, pair=pair, noise=0.03 * rng.normal(size=(20, 20, 20, 20)))
+    pd.DataFrame(rng.choice(list("ACDEFGHIKLMNPQRSTVWY"), (2000, 4)), columns=[f"site_{k}" for k in range(4)]).to_csv(path, index=False)
+
+
+# ---- mixtures: made-up blends of three to six of 24 ingredients, in percent
+
+
+def write_mixtures(path: str, width: int = 24) -> None:
+    rng = np.random.default_rng(0)
+    pair = np.triu(6 * rng.normal(size=(width, width)) * (rng.random((width, width)) < 0.2), 1)
+    np.savez("mixtures.npz", single=rng.normal(size=width), pair=pair, properties=rng.normal(size=(width, 3)))
+    rows = np.zeros((2000, width))
+    for row in rows:
+        parts = rng.integers(3, 7)
+        row[rng.choice(width, parts, replace=False)] = (10 + rng.multinomial(1000 - 10 * parts, rng.dirichlet(np.full(parts, 2)))) / 10
+    pd.DataFrame(rows, columns=[f"part_{k}" for k in range(width)]).to_csv(path, index=False)
+
+
 @dataclass(frozen=True)
 class Problem:
     write: Callable[[str], None]  # the table to this path, and the reward's model
@@ -162,4 +198,6 @@ PROBLEMS = {
     "airfoils": Problem(write_airfoils, rewards.airfoils, lift_over_drag),
     "concrete": Problem(write_concrete, rewards.concrete, judge_concrete),
     "reactions": Problem(write_reactions, rewards.reactions, true_yield),
+    "proteins": Problem(write_proteins, rewards.proteins, rewards.proteins),
+    "mixtures": Problem(write_mixtures, rewards.mixtures, rewards.mixtures),
 }

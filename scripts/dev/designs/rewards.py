@@ -57,3 +57,18 @@ def concrete(rows: Array) -> Array:
 
 def reactions(rows: Array) -> Array:
     return sum_of_trees("reactions", rows)
+
+
+def proteins(rows: Array) -> Array:
+    """Each site and each pair of sites adds to an energy. Most variants do not work at all."""
+    model, residues = model_of("proteins"), rows.astype(int).T
+    energy = sum(model["single"][i, residues[i]] for i in range(4))
+    energy += sum(model["pair"][i, j, residues[i], residues[j]] for i in range(4) for j in range(i))
+    return np.asarray(np.logaddexp(0, 2 * energy - 3) + model["noise"][tuple(residues)])
+
+
+def mixtures(rows: Array) -> Array:
+    """Some pairs of ingredients help or harm each other, and three properties should be near 0."""
+    model, shares = model_of("mixtures"), rows / 100
+    synergy = ((shares @ model["pair"]) * shares).sum(axis=1)
+    return np.asarray(shares @ model["single"] + synergy - ((shares @ model["properties"]) ** 2).sum(axis=1))
