@@ -57,8 +57,10 @@ static void read_design(const orw_search *self, int i, float *design) {
 
 static orw_status append_pending(orw_search *self, const float *design) {
     const double head[NUMBERS] = {[ROUND] = INFINITY, [REWARD] = NAN};
-    for (int k = 0; k < NUMBERS + self->setup.columns->count; k++)
-        ORW_CALL(orw_table_append(self->history, &(double){k < NUMBERS ? head[k] : design[k - NUMBERS]}));
+    for (int k = 0; k < NUMBERS + self->setup.columns->count; k++) {
+        const double value = k < NUMBERS ? head[k] : design[k - NUMBERS];
+        ORW_CALL(orw_table_append(self->history, &value));
+    }
     return ORW_OK;
 }
 

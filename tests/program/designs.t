@@ -59,8 +59,8 @@ is "$(best one | awk -F, '$1 == $4' | sort -s -t, -k4,4gr)" "$(best one | sed 1d
 is "$(best one | sed 1d | wc -l)" "$(tr -d '[' < one.calls | awk -F, '$1 >= -0.7' | wc -l)" "all designs are there, except failures"
 "$BUILD/bin/orw" sample one/designs/runs/orw-*-seed1/policy.h5 drawn.csv --count 50 2> /dev/null
 is "$(awk -F, 'NR > 1 { sum += $1 } END { print (sum / 50 > 0.4) }' drawn.csv)" 1 "the policy has learnt from the archive"
-evaluated() { "$BUILD/bin/orw" export --rows - one/designs/runs/$1/samples/final.h5 | awk 'NR > 1 { print $1 }'; }
-is "$(evaluated 'orw-*-seed1')" "$(best one | awk -F, 'NR > 1 && NR <= 9 { print $1 }')" "the last evaluation measures the best designs"
+evaluated() { "$BUILD/bin/orw" export --rows - one/designs/runs/"$1"/samples/final.h5 | awk 'NR > 1 { print $1 }'; }
+is "$(evaluated orw-alpha0.3-seed1)" "$(best one | awk -F, 'NR > 1 && NR <= 9 { print $1 }')" "the last evaluation measures the best designs"
 is "$(evaluated base | xargs printf '%.5f\n')" "$(head -n 8 one.calls | tr -d '[' | cut -d , -f 1 | xargs printf '%.5f\n')" "and the base model's the first"
 run designs short --set finetune.calls=27 --set evaluate.count=2
 is "$(sort short.calls)" "$(head -n 27 one.calls | sort)" "neither the budget nor evaluate.count changes the calls"
