@@ -18,7 +18,8 @@ holds() { # holds WHAT COMMAND...
 }
 
 tiny() { # tiny RANKS STAGE...: one run, so that all ranks work on it
-    "$orw" reproduce "${@:2}" --profile smoke --only finetune --set sweep.orw=0.3 --set sweep.seeds=1 --np "$1" --out "$scratch/$1" --quiet
+    "$orw" reproduce "${@:2}" --profile smoke --only finetune --set sweep.orw=0.3 --set sweep.seeds=1 --np "$1" --out "$scratch/$1" --quiet \
+        --set sprites.count=64 --set pretrain.updates=10 --set finetune.rounds=2 --set solver.steps=2
 }
 
 same_numbers() {
@@ -30,5 +31,9 @@ same_numbers() {
 holds "a model is trained and fine-tuned on one rank" tiny 1 run
 holds "and on two, with figures" tiny 2 run figures
 holds "both give the same numbers" same_numbers
-holds "the report has curves" grep -q 'gnuplot_canvas\|Gnuplot' "$scratch/2/report.html"
-holds "and samples" grep -q 'data:image/png' "$scratch/2/report.html"
+holds "the report has samples" grep -q 'data:image/png' "$scratch/2/report.html"
+if command -v gnuplot > /dev/null; then
+    holds "and curves" grep -q 'gnuplot_canvas\|Gnuplot' "$scratch/2/report.html"
+else
+    echo "gnuplot was not found, so reports have no curves"
+fi

@@ -4,7 +4,7 @@ package Repro::Plot;
 #
 # An axis:   { label, least, most } with what the quantity can be, or ''; `whole` numbers; `log`; or `knee`, above which it turns logarithmic.
 # A series:  { file, rows, meaning, label }, with x and y in its first two columns, or a { level }. It may have the columns `dx` and `dy` with
-#            half widths of intervals; `interval`: band, bars or end; `marks`: some, all, end or none; `no_line`; `thin`; a `line_file` of its own.
+#            half widths of intervals; `interval`: band, bars or end; `marks`: some, all or end; `no_line`; `thin`; a `line_file` of its own.
 #            Styles.pm adds { style }.
 
 use strict;
@@ -39,15 +39,16 @@ sub extent {
 
 sub linear {
     my ($axis, $low, $high, $most_tics) = @_;
-    # Where hardly anything moves, an axis of a hundredth of the level, not one of rounding errors.
-    my $room = 0.005 * abs($low / 2 + $high / 2) || ($low == $high ? 0.5 : 0);
-    ($low, $high) = ($low - $room, $high + $room) if $high - $low < $room;
+    # Where nothing moves but for rounding errors, an axis of a hundredth of the level.
+    my $room = 0.005 * abs($low / 2 + $high / 2) || 0.5;
+    ($low, $high) = ($low - $room, $high + $room) if $high - $low <= 1e-6 * abs $low;
     my $unit = decade(($high - $low) / $most_tics);
     my $step = max((first { ($high - $low) / $_ <= $most_tics } map { $_ * $unit } 1, 2, 5, 10), $axis->{whole} ? 1 : 0);
     my $largest = max(abs $low, abs $high);
-    my $format = $step < 1e-5 || $largest >= 1e7 ? '%.4g' : '%.' . max(0, -floor(log($step) / log(10) + 1e-9)) . 'f';
+    my $format = $step < 1e-5 || $largest >= 1e7 ? '%.7g' : '%.' . max(0, -floor(log($step) / log(10) + 1e-9)) . 'f';
     my $pad = 0.03 * ($high - $low);
-    return (low => $low - $pad, high => $high + $pad, tics => sprintf("%.9g format '%s'", $step, $format), letters => max(map { length sprintf $format, $_ } $low, $high));
+    return (low => $low - $pad, high => $high + $pad, tics => sprintf("%.9g format '%s'", $step, $format),
+        letters => max(1, map { length sprintf $format, $_ * $step } -floor(-$low / $step) .. floor($high / $step)));
 }
 
 sub listed { my @tics = map { sprintf '%g', $_ } @_; return (tics => '(' . join(', ', map { "'$_' $_" } @tics) . ')', letters => max(1, map { length } @tics)) }
@@ -114,7 +115,7 @@ sub line_clauses {
     my $step = $marks eq 'some' && $last > 9 ? int($last / 5) : 1;
     my $every = $step > 1 ? " every ${step}::" . (1 + int($step * ($style->{turn} % 4) / 4)) : '';
     return ($one->{no_line} ? () : quoted($one->{line_file} // $one->{file}) . ' using 1:2 with lines ' . line_of($style, $one->{thin}),
-        $marks eq 'none' ? () : "$file$every using 1:2 with points " . mark_of($style, $marks eq 'end' ? 0.38 : $style->{of_paper} && $marks eq 'some' ? 1.15 : 0.7),
+        $marks eq 'end' && !$last ? () : "$file$every using 1:2 with points " . mark_of($style, $marks eq 'end' ? 0.38 : $style->{of_paper} && $marks eq 'some' ? 1.15 : 0.7),
         $marks eq 'end' ? "$file every ::$last using 1:2 with points " . mark_of($style, 0.9) : ());
 }
 
