@@ -13,6 +13,7 @@ import os
 import runpy
 import shutil
 import subprocess
+import sys
 import sysconfig
 import tempfile
 from pathlib import Path
@@ -59,14 +60,14 @@ def install(root: Path, built: Path, engine: Path) -> None:
 class EngineHook(BuildHookInterface):
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         root = Path(self.root)
-        if version == "editable" or os.environ.get("ORW_ENGINE") == "no" or not (root / "Makefile").exists():
+        if version == "editable" or sys.platform != "linux" or os.environ.get("ORW_ENGINE") == "no" or not (root / "Makefile").exists():
             return
         self.scratch = tempfile.TemporaryDirectory()  # it goes with this object, after the wheel is written
         scratch = Path(self.scratch.name)
         built = Path(os.environ.get("ORW_BUILT") or scratch / "build").absolute()
         try:
             if not os.environ.get("ORW_BUILT"):
-                make(root, f"-j{len(os.sched_getaffinity(0)) if hasattr(os, 'sched_getaffinity') else 1}", "build", f"BUILD={built}")
+                make(root, f"-j{len(os.sched_getaffinity(0))}", "build", f"BUILD={built}")
             install(root, built, scratch / "wheel" / PACKAGE)
         except (OSError, subprocess.CalledProcessError) as error:
             note = why_not_built(root, error)

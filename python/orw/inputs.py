@@ -2,7 +2,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import functools
 import hashlib
 import importlib
@@ -125,6 +124,8 @@ def is_stored_without_parts(path: Path, module: str) -> bool:
 @contextlib.contextmanager
 def locked(path: Path, out: Path) -> Iterator[None]:
     """As src/cli/tune/out.c does it. Without locks in the file system, the program warns."""
+    import fcntl  # results are also read on Windows, which lacks it
+
     deadline = time.monotonic() + 2
     path.parent.mkdir(parents=True, exist_ok=True)
     with open(path, "a") as file:

@@ -1,5 +1,6 @@
 """The package on the results that package.t has made in the working directory, against what `orw export` prints."""
 import contextlib
+import importlib
 import io
 import re
 import shutil
@@ -124,6 +125,12 @@ class Adapter(unittest.TestCase):
         found = [np.array([1]), np.nan, [[2.0]], None, [None], pd.Series([3], index=[9]), pd.NA, np.ma.masked, np.ma.masked_all(1), np.float32(4)]
         np.testing.assert_array_equal(adapter.as_scores(found, 10, "f"), np.array([1, None, 2, None, None, 3, None, None, None, 4], float))
         self.assertRaises(adapter.Refusal, adapter.as_scores, [np.ones(2), np.nan], 2, "f")
+
+    def test_reading_needs_no_module_of_unix(self):
+        with mock.patch.dict(sys.modules, dict.fromkeys(["fcntl", "termios", "pty", "resource"])):
+            for name in [name for name in sys.modules if name.partition(".")[0] == "orw"]:
+                del sys.modules[name]
+            self.assertFalse(importlib.import_module("orw").runs("results").empty)
 
     def test_other_arguments(self):
         self.assertRaisesRegex(adapter.Refusal, re.escape("found f(x, y), expected f(samples)"), adapter.takes_captions, lambda x, y: 0, "f", False)
