@@ -108,8 +108,8 @@ class Program:
             with subprocess.Popen([self.path, *arguments], env=environment, stdout=output, stderr=console.sink) as process:
                 try:
                     console.follow(process, show)
-                except KeyboardInterrupt:
-                    # The interrupt may have reached the program too, and a SIGTERM after it would end it without a checkpoint.
+                except BaseException:  # also a caller's time limit, or a closed sys.stdout
+                    # An interrupt may have reached the program too, and a SIGTERM after it would end it without a checkpoint.
                     process.send_signal(signal.SIGUSR1)
                     console.follow(process, show)
                     raise

@@ -89,6 +89,12 @@ def reward(images):
         self.assertRegex(output.getvalue(), r"\r[^\r\n]*round \d[^\r\n]*\r[^\r\n]*round \d")
         self.assertNotIn("\x1b", output.getvalue())
 
+    def test_any_exception_stops_the_program(self):
+        script = "trap 'touch asked; exit 1' USR1; echo ready >&2; for i in $(seq 100); do sleep 0.1; done"
+        with contextlib.redirect_stdout(mock.Mock(**{"isatty.return_value": False, "write.side_effect": TimeoutError})):
+            self.assertRaises(TimeoutError, orw.program.Program("sh", os.environ).run, ["-c", script], quiet=False)
+        self.assertTrue(os.path.exists("asked"))
+
     def test_a_name_of_the_hub(self):
         def snapshot_download(name, allow_patterns):
             if name != "someone/tiny":
