@@ -43,7 +43,8 @@ def remedy() -> str:
     found = json.loads(note.read_text(encoding="utf-8"))
     again = f"{shlex.quote(sys.executable)} -m pip uninstall -y orw && {shlex.quote(sys.executable)} -m pip install --no-cache-dir {origin()}"
     if found["packages"] and shutil.which("apt-get"):
-        again = f"{'sudo ' if os.geteuid() else ''}apt-get install {' '.join(found['packages'])} && {again}"
+        apt = "sudo apt-get" if os.geteuid() else "apt-get"
+        again = f"{apt} update && {apt} install {' '.join(found['packages'])} && {again}"
         return f"pip could not compile it ({found['reason']}). This command adds it: {again}"
     return f"pip could not compile it ({found['reason']}). When that is mended, this command adds it: {again}"
 
