@@ -10,6 +10,7 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import runpy
 import shutil
 import subprocess
@@ -41,11 +42,20 @@ def why_not_built(root: Path, error: OSError | subprocess.CalledProcessError) ->
             "packages": sorted(set(missing.values()))}
 
 
+def remove_figures(published: Path) -> None:
+    """They would bring the wheel near PyPI's limit, and `orw reproduce figures --published` draws them. `verify` checks the other files."""
+    for folder in published.glob("*/figures"):
+        shutil.rmtree(folder)
+    sums = published / "SHA256SUMS"
+    sums.write_text("".join(line for line in sums.read_text().splitlines(keepends=True) if not re.match(r"\w+  [^/]+/figures/", line)))
+
+
 def install(root: Path, built: Path, engine: Path) -> None:
     """An installation without the C library, in a form that a wheel can hold."""
     make(root, "install-built", f"BUILD={built}", "SHARED=no", f"DESTDIR={engine.parent}", f"PREFIX=/{PACKAGE}")
     for folder in ("lib", "share/man", "share/bash-completion"):
         shutil.rmtree(engine / folder)
+    remove_figures(engine / "share/orw/results/published")
     for path in list(engine.rglob("*")):
         if path.is_symlink() and os.access(path, os.X_OK):  # a copy would not find the files beside the original
             target = os.readlink(path)
