@@ -9,7 +9,9 @@ PREFIX = os.path.dirname(os.path.abspath(__file__))
 PROGRAM = os.path.join(PREFIX, "bin", "orw")
 IS_BUNDLED = os.path.exists(os.path.join(PREFIX, "share", "orw", "BUNDLED.md"))
 # The ranks share a node. Open MPI then need not look for a network, nor for the other nodes of a job.
-ONE_NODE = {"OMPI_MCA_pml": "ob1", "OMPI_MCA_btl": "self,sm", "PRTE_MCA_ras": "^slurm"}
+ONE_NODE = {"OMPI_MCA_pml": "ob1", "OMPI_MCA_btl": "self,sm", "OMPI_MCA_osc": "^ucx", "PRTE_MCA_ras": "^slurm"}
+# A program without mpirun would leave its file in /dev/shm behind. System V's shared memory goes with the last process that uses it.
+NO_FILES = {"OMPI_MCA_shmem_sysv_priority": "60"}
 
 
 def mpi_folder() -> str:
@@ -27,7 +29,7 @@ def environment() -> dict[str, str]:
     if sys.prefix != sys.base_prefix:
         first.append(os.path.dirname(sys.executable))
     path = os.pathsep.join([*dict.fromkeys(first), os.environ.get("PATH", os.defpath)])
-    return {**(ONE_NODE if IS_BUNDLED else {}), **os.environ, "PATH": path}
+    return {**(ONE_NODE | NO_FILES if IS_BUNDLED else {}), **os.environ, "PATH": path}
 
 
 def main() -> int:

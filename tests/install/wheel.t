@@ -32,9 +32,9 @@ run env -C "$home/results/published" sha256sum --check --quiet SHA256SUMS
 report "$status" "and lists no others"
 
 # The environment is not active, and another MPI is on the PATH.
-mkdir other
+mkdir other shm
 for program in mpirun python3 gnuplot; do ln -s /bin/false other/$program; done
-user() { env PATH="$PWD/other:/usr/bin:/bin" "$@"; }
+user() { env PATH="$PWD/other:/usr/bin:/bin" OMPI_MCA_btl_sm_backing_directory="$PWD/shm" "$@"; }
 cat > mine.py << 'END'
 import os
 def reward(images):
@@ -47,6 +47,7 @@ report "$status" "orw tune" || tap_show stderr "$err"
 is "$(echo rank-* o/policy.*)" "rank-0 rank-1 o/policy.h5" "on two ranks"
 run user "$venv/bin/python" -c 'import orw, pathlib; print(orw.TuneResult(pathlib.Path("o"), "").sample(1)[0].size)'
 is "$out" "(28, 28)" "the package finds its program: $err"
+is "$(ls shm)" "" "MPI leaves no shared memory behind"
 
 submit() { user "$@" "$venv/bin/orw" submit o/tune.conf --out jobs --ranks 2 --dry-run; }
 run submit
