@@ -10,9 +10,11 @@ from __future__ import annotations
 
 import json
 import os
+import re
 import runpy
 import shutil
 import subprocess
+import sys
 import sysconfig
 import tempfile
 from pathlib import Path
@@ -40,11 +42,20 @@ def why_not_built(root: Path, error: OSError | subprocess.CalledProcessError) ->
             "packages": sorted(set(missing.values()))}
 
 
+def remove_figures(published: Path) -> None:
+    """They would bring the wheel near PyPI's limit, and `orw reproduce figures --published` draws them. `verify` checks the other files."""
+    for folder in published.glob("*/figures"):
+        shutil.rmtree(folder)
+    sums = published / "SHA256SUMS"
+    sums.write_text("".join(line for line in sums.read_text().splitlines(keepends=True) if not re.match(r"\w+  [^/]+/figures/", line)))
+
+
 def install(root: Path, built: Path, engine: Path) -> None:
     """An installation without the C library, in a form that a wheel can hold."""
     make(root, "install-built", f"BUILD={built}", "SHARED=no", f"DESTDIR={engine.parent}", f"PREFIX=/{PACKAGE}")
     for folder in ("lib", "share/man", "share/bash-completion"):
         shutil.rmtree(engine / folder)
+    remove_figures(engine / "share/orw/results/published")
     for path in list(engine.rglob("*")):
         if path.is_symlink() and os.access(path, os.X_OK):  # a copy would not find the files beside the original
             target = os.readlink(path)
@@ -59,14 +70,14 @@ def install(root: Path, built: Path, engine: Path) -> None:
 class EngineHook(BuildHookInterface):
     def initialize(self, version: str, build_data: dict[str, Any]) -> None:
         root = Path(self.root)
-        if version == "editable" or os.environ.get("ORW_ENGINE") == "no" or not (root / "Makefile").exists():
+        if version == "editable" or sys.platform != "linux" or os.environ.get("ORW_ENGINE") == "no" or not (root / "Makefile").exists():
             return
         self.scratch = tempfile.TemporaryDirectory()  # it goes with this object, after the wheel is written
         scratch = Path(self.scratch.name)
         built = Path(os.environ.get("ORW_BUILT") or scratch / "build").absolute()
         try:
             if not os.environ.get("ORW_BUILT"):
-                make(root, f"-j{len(os.sched_getaffinity(0)) if hasattr(os, 'sched_getaffinity') else 1}", "build", f"BUILD={built}")
+                make(root, f"-j{len(os.sched_getaffinity(0))}", "build", f"BUILD={built}")
             install(root, built, scratch / "wheel" / PACKAGE)
         except (OSError, subprocess.CalledProcessError) as error:
             note = why_not_built(root, error)

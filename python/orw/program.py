@@ -43,7 +43,8 @@ def remedy() -> str:
     found = json.loads(note.read_text(encoding="utf-8"))
     again = f"{shlex.quote(sys.executable)} -m pip uninstall -y orw && {shlex.quote(sys.executable)} -m pip install --no-cache-dir {origin()}"
     if found["packages"] and shutil.which("apt-get"):
-        again = f"{'sudo ' if os.geteuid() else ''}apt-get install {' '.join(found['packages'])} && {again}"
+        apt = "sudo apt-get" if os.geteuid() else "apt-get"
+        again = f"{apt} update && {apt} install {' '.join(found['packages'])} && {again}"
         return f"pip could not compile it ({found['reason']}). This command adds it: {again}"
     return f"pip could not compile it ({found['reason']}). When that is mended, this command adds it: {again}"
 
@@ -108,8 +109,8 @@ class Program:
             with subprocess.Popen([self.path, *arguments], env=environment, stdout=output, stderr=console.sink) as process:
                 try:
                     console.follow(process, show)
-                except KeyboardInterrupt:
-                    # The interrupt may have reached the program too, and a SIGTERM after it would end it without a checkpoint.
+                except BaseException:  # also a caller's time limit, or a closed sys.stdout
+                    # An interrupt may have reached the program too, and a SIGTERM after it would end it without a checkpoint.
                     process.send_signal(signal.SIGUSR1)
                     console.follow(process, show)
                     raise
