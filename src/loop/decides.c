@@ -58,14 +58,15 @@ bool orw_key_decides_run(const orw_config *config, const char *key) {
 }
 
 /* Of a run's changes, "at round 12: KEY = 1, now 2; KEY = ..", the first that decides how it ends; NULL: none does.
- * More rounds at a rate that never falls are none. */
+ * More rounds or calls at a rate that never falls are none. */
 static const char *deciding_change(const orw_config *config, const char *changes) {
     const bool falls = orw_config_real(config, "finetune.final_share") < 1;
     for (const char *at = changes; *at; at += strcspn(at, ";\n"), at += *at != 0) {
         char key[64] = "";
         if (strncmp(at, "at round ", 9) == 0) at += strcspn(at, ":") + 1;
         sscanf(at, " %63[^ =;\n]", key);
-        if (orw_key_decides_run(config, key) && (falls || strcmp(key, "finetune.rounds") != 0)) return at;
+        if (orw_key_decides_run(config, key) && (falls || !orw_is_choice("finetune.rounds|finetune.calls", key)))
+            return at;
     }
     return NULL;
 }
@@ -79,8 +80,9 @@ void orw_finetune_tell_changes(const orw_place *place) {
     const char *changes = orw_run_file_provenance(path, about) == ORW_OK ? orw_dictionary_get(about, "changes") : NULL;
     const char *found = changes ? deciding_change(place->config, changes) : NULL;
     if (found)
-        orw_warn("%s: complete, but made with a change under way,%.*s: no repetition of a run that had its settings "
-                 "from the start; move it out of the results to have that made",
-                 place->directory, (int)strcspn(found, ";\n"), found);
+        orw_warn(
+            "%s: complete, but a setting changed while it ran,%.*s; a run that has this setting from the start can "
+            "differ, and is made if you move this one out of the results",
+            place->directory, (int)strcspn(found, ";\n"), found);
     orw_dictionary_destroy(&about);
 }

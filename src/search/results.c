@@ -64,6 +64,7 @@ orw_status orw_search_finish(orw_search *self, orw_dictionary *about) {
     orw_log("%s: %d reward calls, %d failed; the best reward is %g (best.csv)", self->setup.place->directory, calls,
             archive->count - orw_archive_scored(archive), (double)shown_reward(self, 0));
     ORW_CALL(orw_dictionary_set(about, "reward_calls", "%d", calls));
-    ORW_CALL(orw_dictionary_set(about, "evaluated_on", "the first designs with the best ones"));
+    ORW_CALL(orw_dictionary_set(about, "evaluated_on",
+                                "the first designs with the best ones, so even pure noise would show a gain"));
     return orw_dictionary_set(about, "best_reward", "%.9g", (double)shown_reward(self, 0));
 }

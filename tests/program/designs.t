@@ -95,6 +95,7 @@ is "$status $(calls outage)" "0 90 90" "and the same command spends the rest"
 
 run designs one --extend --set finetune.calls=90
 is "$status $(calls one)" "0 90 90" "a larger budget continues a finished run"
+is "$(designs one --set finetune.calls=90 2>&1 | grep -c 'complete, but')" 0 "which is no change to warn of afterwards"
 unlike "$err" warning "without a warning"
 best one > longer
 is "$(best killed | grep -cvxFf longer)" 0 "and keeps its designs"
