@@ -4,28 +4,41 @@
 
 #include "frame.h"
 #include "orw/private/reward_history.h"
+#include "orw/private/search.h"
 
 static bool decides(const orw_program *program) {
     return orw_comm_rank(program->comm) == 0;
 }
 
-static orw_status refuse_interrupted(void *context, const orw_member *run) {
+/* The trial and both evaluations of a search cost nothing only while the reward has scored their designs. */
+static void warn_of_search(const orw_variant *run) {
+    if (orw_budget_calls(run->config) == 0) return;
+    orw_warn("%s keeps the earlier reward's scores, which best.csv will rank with the new ones. Its first and its "
+             "%d best designs are scored again for the evaluations, beyond the budget of %d calls",
+             run->name, orw_config_int(run->config, "evaluate.count"), orw_budget_calls(run->config));
+}
+
+static orw_status check_interrupted(void *context, const orw_member *run) {
     const orw_program *program = context;
     if (strcmp(REFERENCE_NAME(run->variant.config), REFERENCE_NAME(program->config)) != 0 ||
         !orw_run_is_interrupted(program, run->variant.name))
         return ORW_OK;
+    if (program->allow_change) {
+        warn_of_search(&run->variant);
+        return ORW_OK;
+    }
     return orw_error(
         ORW_ERR_INPUT,
         "%s/runs/%s was interrupted, and the reward has changed since: %.300s; expected the same reward or "
-        "another --out. --allow-change continues the run with a new first evaluation. If the earlier scores "
+        "another --out. --allow-change continues the run with %s. If the earlier scores "
         "still hold, --keep-scores continues it without a further call",
         program->output, run->variant.name,
-        orw_reward_history_changes(orw_context_of(program->config)->reward_history).new_parts);
+        orw_reward_history_changes(orw_context_of(program->config)->reward_history).new_parts,
+        orw_budget_calls(run->variant.config) ? "calls beyond the budget" : "a new first evaluation");
 }
 
 static orw_status report_changes(orw_program *program, orw_reward_changes changes) {
-    if (*changes.new_parts && !program->allow_change)
-        ORW_CALL(orw_groups_chosen(orw_common_config(program->config), refuse_interrupted, program));
+    if (*changes.new_parts) ORW_CALL(orw_groups_chosen(orw_common_config(program->config), check_interrupted, program));
     if (*changes.new_parts)
         orw_warn("the reward has changed: %s. Samples are scored again, and the earlier results stay in %s. If their "
                  "scores still hold, stop now and add --keep-scores",
