@@ -1,6 +1,6 @@
 # columns.gp - the distribution of each column of a table: a small plot per column, in it a histogram per setting, the base model's on top.
 # Set besides common.gp's: files (one per column: the bins' middles, and each setting's shares), names (of the columns), labels and colours or styles
-# (one per setting, without the base model).
+# (one per setting, without the base model). Optional: base_label.
 ridges = words(labels) + 1
 across = words(files) < 4 ? words(files) : 4
 down = (words(files) + across - 1) / across
@@ -9,7 +9,7 @@ figure_high = 90 + down * plot_high
 load here."/common.gp"
 set label 2 at screen 0.015, screen 1 - 18.0 / figure_high
 set label 1 at screen 0.015, screen 13.0 / figure_high
-label_of(i) = i == 0 ? "base model" : word(labels, i)
+label_of(i) = i > 0 ? word(labels, i) : exists("base_label") ? base_label : "base model"
 longest = 0
 do for [i = 0:ridges - 1] { longest = strlen(label_of(i)) > longest ? strlen(label_of(i)) : longest }
 left = (20 + 6.5 * (longest < 40 ? longest : 40)) / 820

@@ -42,7 +42,11 @@ sub stored {
 # What tells each of these settings from the others, and what its colour means.
 sub looks_of { my @settings = @_; my @labels = figure_labels(@settings); return map { [ label => $labels[$_], meaning => meaning_of($settings[$_]{first}) ] } 0 .. $#settings }
 
-sub base_level { my ($level) = @_; return defined $level ? { level => $level, label => 'base model', meaning => 'base' } : () }
+# What the first evaluation measures.
+sub is_search { my ($setting) = @_; return $setting->{first}{config}{'finetune.calls'} }
+sub base_label { my ($setting) = @_; return is_search($setting) ? 'first designs' : 'base model' }
+
+sub base_level { my ($level, $setting) = @_; return defined $level ? { level => $level, label => base_label($setting), meaning => 'base' } : () }
 
 sub over_seeds {
     my @counts = uniq sort { $a <=> $b } map { scalar keys %{ $_->{by_seed} } } @_;
@@ -135,7 +139,7 @@ sub curves {
     return { method => join(' ', over_seeds(@settings), (grep { $_->{block} } @ours) ? source_words(@ours) : (),
             paper_words(@paper)),
         plot => { x => { label => $along, least => '', most => '', whole => 1, knee => $paper_reach > 2 * $reach ? 1 : undef },
-            y => axis($results, $quantity, $settings[0]), series => [ base_level($base || undef), @ours, @paper ] } };
+            y => axis($results, $quantity, $settings[0]), series => [ base_level($base || undef, $settings[0]), @ours, @paper ] } };
 }
 
 # A value against alpha, over the settings of one group. Their controls get no line, since they may skip most alphas.
@@ -157,7 +161,7 @@ sub alpha {
     $y->{log} = @values && min(@values) > 0 && max(@values) > 30 * min(@values);
     my @alphas = grep { $_ > 0 } map { $_->[0] } @points;
     my $knee = @alphas && $alphas[-1] > 1 && $alphas[-1] > 20 * $alphas[0] ? 10**floor(log($alphas[0]) / log(10) + 1e-9) : undef;
-    return { method => over_seeds(@settings), sheets_first => 1, plot => { x => { label => 'α', least => '', most => '', knee => $knee }, y => $y, series => [ base_level($base),
+    return { method => over_seeds(@settings), sheets_first => 1, plot => { x => { label => 'α', least => '', most => '', knee => $knee }, y => $y, series => [ base_level($base, $settings[0]),
         stored($data, "$name.dat", [qw(alpha mean half)], \@points, @bars, label => 'here', meaning => meaning_of(($rewarded // $settings[0])->{first}, 1)),
         @controls ? stored($data, "$name.no-reward.dat", [qw(alpha mean half)], \@controls, @bars, label => 'no reward', meaning => 'control', no_line => 1) : (),
         @paper ? stored($data, "$name.paper.dat", [qw(alpha value)], \@paper, label => 'paper', meaning => 'paper', marks => 'all', mark => 7) : () ] } };
@@ -237,7 +241,7 @@ sub table {
     my @names = ('setting', (map { described($results, $_, $settings[0])->{words} } @quantities), 'the paper');
     my (%paper, @lines);
     @paper{ 'base', split ' ', $row->{runs} } = map { s{/}{ / }gr } split ' ', $row->{paper};
-    my @labels = ('base model', labels_of(@settings));
+    my @labels = (base_label($settings[0]), labels_of(@settings));
     for my $setting ($settings[0], @settings) {
         my %line;
         @line{@names} = ($labels[@lines], (map { with_interval(interval(values_of(@lines ? 'end' : 'base', $_, $setting))) } @quantities),
@@ -281,11 +285,12 @@ sub columns {
     my @looks = map { +{@$_} } looks_of(@settings);
     my @labels = map { $_->{label} } @looks;
     assign_styles(@looks);
-    write_numbers("$data/$name.$_.dat", [ 'value', 'base model', @labels ], histograms(32, $columns[ $_ - 1 ], @$sets)) for 1 .. @columns;
+    write_numbers("$data/$name.$_.dat", [ 'value', base_label($settings[0]), @labels ], histograms(32, $columns[ $_ - 1 ], @$sets)) for 1 .. @columns;
     return { script => 'columns.gp',
-        method => 'Final samples of all seeds; each histogram is scaled to its own peak.' . chosen_words(24, $sets->[0]),
+        method => (is_search($settings[0]) ? 'The first and the best designs' : 'Final samples') . ' of all seeds; each histogram is scaled to its own peak.'
+            . chosen_words(24, $sets->[0]),
         set => { files => join(' ', map { "$name.$_.dat" } 1 .. @columns), names => [ @{ $sets->[0]{names} }[@columns] ], labels => \@labels,
-            colours => join ' ', map { $_->{style}{colour} } @looks } };
+            base_label => base_label($settings[0]), colours => join ' ', map { $_->{style}{colour} } @looks } };
 }
 
 # The three best final samples of the base model and of each setting; of a search, the best three that it has scored.
@@ -296,7 +301,7 @@ sub best {
     my @searches = (undef, map { scalar rows_of_setting($data, 'best.tsv', $_) } @settings);
     my @columns = most_moved(12, @$sets);
     my @texts = text_columns(@$sets);
-    my @labels = ('base model', labels_of(@settings));
+    my @labels = (base_label($settings[0]), labels_of(@settings));
     my @own = (@{ $sets->[0]{names} }[ @columns, @texts ], $sets->[0]{class} // ());
     my @names = reverse map { my $word = $_; $word .= '_' while $seen{$word}++; $word } reverse 'setting', 'reward', @own;
     for my $s (0 .. $#$sets) {
@@ -308,7 +313,7 @@ sub best {
         }
     }
     write_table("$data/$name.dat", \@names, @lines);
-    return { table => "$name.dat", method => ((grep { $_ } @searches) ? 'Of all designs that a search has scored, and of the base model\'s samples.'
+    return { table => "$name.dat", method => ((grep { $_ } @searches) ? 'Of all designs that a search has scored, and of its first designs.'
         : 'Of the final samples of all seeds.') . chosen_words(12, $sets->[0]) };
 }
 
