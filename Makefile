@@ -31,7 +31,9 @@ ifneq ($(SANITIZE)$(FUZZER),)
 CFLAGS   += -fsanitize=address,undefined -fno-sanitize-recover=undefined -fno-omit-frame-pointer
 LDFLAGS  += -fsanitize=address,undefined
 # Loops unrolled as far as these, with every operation checked, cost clang's optimiser many minutes.
-KERNEL_OPTIMISE := $(if $(findstring clang,$(shell $(CC) --version 2>/dev/null)),-O0,-O3)
+# With gcc the kernels keep the checks of every access and of integers; the others would keep their sums out of registers.
+KERNEL_OPTIMISE := $(if $(findstring clang,$(shell $(CC) --version 2>/dev/null)),-O0,\
+                   -O3 $(addprefix -fno-sanitize=,pointer-overflow null alignment object-size) -fno-sanitize-address-use-after-scope)
 endif
 ifdef FUZZER
 CFLAGS   += -fsanitize=fuzzer-no-link,float-cast-overflow -fno-sanitize-recover=all -DORW_FUZZER

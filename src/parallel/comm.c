@@ -9,6 +9,21 @@
 #include <time.h>
 #include <unistd.h>
 
+/* MPI's leaks are told from ours without full stack traces of all allocations, which would double the time of the
+ * tests. What it allocates as it begins and ends is ignored, and its components stay loaded, so that they have names
+ * for tests/sanitizer.supp. */
+#ifdef __SANITIZE_ADDRESS__
+#include <dlfcn.h>
+#include <sanitizer/lsan_interface.h>
+int dlclose(void *library) {
+    (void)library;
+    return 0;
+}
+#define IGNORING_LEAKS(statement) __lsan_disable(), (statement), __lsan_enable()
+#else
+#define IGNORING_LEAKS(statement) (statement)
+#endif
+
 enum {
     TEXT = 1024,    /* longest error text that travels */
     CHUNK = 1 << 30 /* bytes per broadcast: MPI counts are ints */
@@ -60,9 +75,10 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
     *comm = NULL;
     ORW_MPI(MPI_Initialized(&is_there));
     if (!is_there) {
-        int provided; /* orw_deal asks for it */
+        int code, provided; /* orw_deal asks for it */
         if (orw_task_is_alone_in_step()) orw_role_assume(ORW_ROLE_PROGRAM);
-        ORW_MPI(MPI_Init_thread(argc, argv, MPI_THREAD_SERIALIZED, &provided));
+        IGNORING_LEAKS(code = MPI_Init_thread(argc, argv, MPI_THREAD_SERIALIZED, &provided));
+        if (code != MPI_SUCCESS) return orw_mpi_error(code, "MPI_Init_thread");
     }
     orw_comm *made = calloc(1, sizeof *made);
     if (!made) return orw_error(ORW_ERR_SYSTEM, "out of memory");
@@ -90,7 +106,7 @@ orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm) {
         MPI_Comm_free(&made->last);
         MPI_Comm_free(&made->mpi);
         free(made);
-        if (!is_there) MPI_Finalize();
+        if (!is_there) IGNORING_LEAKS(MPI_Finalize());
         return status;
     }
     orw_log_enable(made->rank == 0);
@@ -163,7 +179,7 @@ int orw_comm_end(orw_comm **comm, orw_status status) {
         free((*comm)->node_of);
         free(*comm);
         *comm = NULL;
-        if (ends_mpi) MPI_Finalize();
+        if (ends_mpi) IGNORING_LEAKS(MPI_Finalize());
         orw_watch_end(&watch);
     }
     return failed ? ORW_EXIT_ERROR : stopped ? ORW_EXIT_STOPPED : 0;

@@ -19,6 +19,12 @@ static orw_status fail_as(const orw_comm *comm, const char *mode) {
     return ORW_OK;
 }
 
+/* For the leak sanitizer: only full stack traces show that the leaks of this file's MPI_Init are MPI's. */
+const char *__asan_default_options(void);
+const char *__asan_default_options(void) {
+    return "fast_unwind_on_malloc=0";
+}
+
 /* A caller's own MPI: begun before and going on afterwards. */
 static int end_within(int *argc, char ***argv) {
     orw_comm *comm = NULL;
