@@ -149,7 +149,7 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip|worst",
      "a sample whose reward or loss is not finite: stop names its round, index and seed; skip leaves it out; "
-     "worst gives a sample without a score the lowest reward of its batch, and is skip otherwise",
+     "worst gives a sample without a score a reward just below the lowest of its batch, and is skip otherwise",
      ORW_STAGE_EVALUATE},
     {"behaviour.refresh", ORW_INT, "updates", "1", 1, 1e9, NULL,
      "interval at which the sampling policy v_old is refreshed from the trained one, at the end of a round",
