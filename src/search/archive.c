@@ -5,9 +5,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/private/columns.h"
+
 void orw_archive_clear(orw_archive *archive) {
     free(archive->designs);
     free(archive->x);
+    free(archive->features);
     free(archive->reward);
     free(archive->order);
     *archive = (orw_archive){0};
@@ -30,8 +33,10 @@ static orw_status grow(orw_archive *self) {
     const size_t capacity = 2 * (size_t)self->capacity + 64;
     int *order = reallocarray(self->order, capacity, sizeof *order);
     if (order) self->order = order;
+    self->feature_count = (size_t)orw_columns_feature_count(self->columns);
     if (!order || !resize(&self->designs, capacity * (size_t)self->columns->count) ||
-        !resize(&self->x, capacity * (size_t)self->columns->varying) || !resize(&self->reward, capacity))
+        !resize(&self->x, capacity * (size_t)self->columns->varying) ||
+        !resize(&self->features, capacity * self->feature_count) || !resize(&self->reward, capacity))
         return orw_error(ORW_ERR_SYSTEM, "no memory for an archive of %zu designs", capacity);
     self->capacity = (int)capacity;
     return ORW_OK;
@@ -42,6 +47,7 @@ orw_status orw_archive_add(orw_archive *archive, const float *design, float rewa
     const int i = archive->count++;
     memcpy(orw_archive_design(archive, i), design, (size_t)archive->columns->count * sizeof *design);
     orw_columns_standardise(archive->columns, 1, design, orw_archive_x(archive, i));
+    orw_columns_features(archive->columns, design, orw_archive_features(archive, i));
     archive->reward[i] = isfinite(reward) ? reward : -INFINITY;
     archive->order[i] = i;
     return ORW_OK;

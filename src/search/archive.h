@@ -4,15 +4,19 @@
 
 #include "orw/tabular.h"
 
+enum { ORW_FIRST_DESIGNS = 8 }; /* that are spread over the table, before anything is predicted */
+
 /* Begins as zeros, with its columns set. */
 typedef struct orw_archive {
     const orw_columns *columns; /* borrowed */
     int count, capacity;
-    int from_table; /* so many of the first came with their scores */
-    float *designs; /* [count, columns->count], as they were scored */
-    float *x;       /* [count, columns->varying], encoded */
-    float *reward;  /* [count]; -infinity where the reward failed */
-    int *order;     /* [count], best first, after orw_archive_sort */
+    size_t feature_count; /* set with the first design */
+    int from_table;       /* so many of the first came with their scores */
+    float *designs;       /* [count, columns->count], as they were scored */
+    float *x;             /* [count, columns->varying], encoded for the flow */
+    float *features;      /* [count, feature_count], in which distances are measured */
+    float *reward;        /* [count]; -infinity where the reward failed */
+    int *order;           /* [count], best first, after orw_archive_sort */
 } orw_archive;
 
 static inline float *orw_archive_design(const orw_archive *archive, int i) {
@@ -21,6 +25,10 @@ static inline float *orw_archive_design(const orw_archive *archive, int i) {
 
 static inline float *orw_archive_x(const orw_archive *archive, int i) {
     return archive->x + (size_t)i * (size_t)archive->columns->varying;
+}
+
+static inline float *orw_archive_features(const orw_archive *archive, int i) {
+    return archive->features + (size_t)i * archive->feature_count;
 }
 
 void orw_archive_clear(orw_archive *archive);

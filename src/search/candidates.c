@@ -12,16 +12,16 @@
 
 typedef struct candidates {
     int count;
-    size_t size;    /* of a design */
-    float *designs; /* [count, size] */
-    float *x;       /* [count, D], encoded from the designs, so that equal designs have distance 0 */
+    size_t size;     /* of a design */
+    float *designs;  /* [count, size] */
+    float *features; /* [count, F] */
     double *bound;
     int *chosen;
 } candidates;
 
 static void clear_candidates(candidates *self) {
     free(self->designs);
-    free(self->x);
+    free(self->features);
     free(self->bound);
     free(self->chosen);
 }
@@ -81,18 +81,20 @@ static orw_status gather(candidates *self, const orw_search *search, int round, 
     const orw_score_list *rows = &orw_context_of(search->setup.place->config)->rows;
     const int drawn = search->settings.batch * search->settings.screen;
     const size_t most = (size_t)drawn * (1 + ORW_ROWS_PER_DRAW + ORW_MUTANTS_PER_DRAW), size = (size_t)columns->count;
+    const size_t F = (size_t)orw_columns_feature_count(columns);
     orw_stream stream = orw_stream_open(search->setup.seed, ORW_PURPOSE_DATA, (uint32_t)round + 1, 0);
     *self = (candidates){.size = size,
                          .designs = calloc(most * size, sizeof(float)),
-                         .x = calloc(most * (size_t)columns->varying, sizeof(float)),
+                         .features = calloc(most * F, sizeof(float)),
                          .bound = calloc(most, sizeof(double)),
                          .chosen = calloc(most, sizeof(int))};
-    if (!self->designs || !self->x || !self->bound || !self->chosen)
+    if (!self->designs || !self->features || !self->bound || !self->chosen)
         return orw_error(ORW_ERR_SYSTEM, "no memory for %zu candidates", most);
     ORW_CALL(add_draws(self, columns, round, drawn, draws));
     if (search->settings.screen > 1) add_rows(self, rows, ORW_ROWS_PER_DRAW * drawn, &stream);
     if (predicts(search)) ORW_CALL(add_mutants(self, &search->archive, rows, ORW_MUTANTS_PER_DRAW * drawn, &stream));
-    orw_columns_standardise(columns, self->count, self->designs, self->x);
+    for (size_t i = 0; i < (size_t)self->count; i++)
+        orw_columns_features(columns, self->designs + i * size, self->features + i * F);
     return ORW_OK;
 }
 
@@ -126,8 +128,8 @@ orw_status orw_choose_designs(const orw_search *search, int round, const float *
         orw_gaussian_process_bounds(process, self.count, self.designs, self.bound);
         most = (int)fmax(wanted, ORW_GAUSSIAN_PROCESS_BLOCK);
     }
-    ORW_CALL(orw_screen_choose(&search->archive, self.count, self.x, self.bound, search->settings.spacing, wanted, most,
-                               self.chosen, &found));
+    ORW_CALL(orw_screen_choose(&search->archive, self.count, self.features, self.bound, search->settings.spacing,
+                               wanted, most, self.chosen, &found));
     if (found > wanted) ORW_CALL(thin_out(&self, process, found, wanted));
     *count = found < wanted ? found : wanted;
     copy_designs(&self, *count, self.chosen, designs);

@@ -33,7 +33,15 @@ static void set_features(orw_gaussian_process *self, size_t i, const float *desi
     for (size_t k = 0; k < self->F; k++) self->features[i * self->F + k] = self->row[k];
 }
 
-/* Targets are the normal quantiles of the ranks. Equal rewards share a rank, and failures come last. */
+/* The normal quantile of a reward's rank among rewards[count]. Equal ones share a rank, and failures come last. */
+static double quantile_of(float reward, const float *rewards, size_t count) {
+    double below = 0;
+    for (size_t j = 0; j < count; j++) below += reward > rewards[j] ? 1 : reward == rewards[j] ? 0.5 : 0;
+    return gsl_cdf_ugaussian_Pinv(fmax(below, 0.5) / (double)count);
+}
+
+/* Targets are quantiles, less the mean one of the designs that the search began with. So an unknown design is expected
+ * to be like a row of the table, and not like the good designs that have been chosen since. */
 static void take_designs(orw_gaussian_process *self, const orw_archive *archive) {
     float reward[MOST] = {0};
     for (int rank = 0; rank < archive->count; rank++) {
@@ -43,11 +51,11 @@ static void take_designs(orw_gaussian_process *self, const orw_archive *archive)
         reward[self->count] = archive->reward[i];
         set_features(self, self->count++, orw_archive_design(archive, i));
     }
-    for (size_t i = 0; i < self->count; i++) {
-        double below = 0;
-        for (size_t j = 0; j < self->count; j++) below += reward[i] > reward[j] ? 1 : reward[i] == reward[j] ? 0.5 : 0;
-        self->y[i] = gsl_cdf_ugaussian_Pinv(below / (double)self->count);
-    }
+    if (self->count == 0) return;
+    const int first = (int)fmin(fmax(ORW_FIRST_DESIGNS, archive->from_table), archive->count);
+    double prior = 0;
+    for (int i = 0; i < first; i++) prior += quantile_of(archive->reward[i], reward, self->count) / first;
+    for (size_t i = 0; i < self->count; i++) self->y[i] = quantile_of(reward[i], reward, self->count) - prior;
 }
 
 static double dot(const double *a, const double *b, size_t count) {

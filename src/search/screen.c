@@ -5,13 +5,14 @@
 #include <stdlib.h>
 
 #include "orw/local.h"
+#include "orw/private/columns.h"
 
-/* The root mean square of a - b, or `limit` if that is less. */
-static double distance(const float *a, const float *b, size_t D, double limit) {
-    const double most = limit * limit * (double)D;
+/* The length of a - b, or `limit` if that is less. */
+static double distance(const float *a, const float *b, size_t F, double limit) {
+    const double most = limit * limit;
     double sum = 0;
-    for (size_t k = 0; k < D && sum < most; k++) sum += ((double)a[k] - b[k]) * ((double)a[k] - b[k]);
-    return sum < most ? sqrt(sum / (double)D) : limit;
+    for (size_t k = 0; k < F && sum < most; k++) sum += ((double)a[k] - b[k]) * ((double)a[k] - b[k]);
+    return sum < most ? sqrt(sum) : limit;
 }
 
 static int compare_bounds(const void *a, const void *b, void *bounds) {
@@ -20,29 +21,29 @@ static int compare_bounds(const void *a, const void *b, void *bounds) {
     return bound[i] == bound[j] ? i - j : bound[i] > bound[j] ? -1 : 1;
 }
 
-static bool lies_apart(const float *x, size_t D, int candidate, const int *others, int count, double spacing) {
+static bool lies_apart(const float *x, size_t F, int candidate, const int *others, int count, double spacing) {
     for (int k = 0; k < count; k++)
-        if (distance(x + (size_t)candidate * D, x + (size_t)others[k] * D, D, spacing) < spacing) return false;
+        if (distance(x + (size_t)candidate * F, x + (size_t)others[k] * F, F, spacing) < spacing) return false;
     return true;
 }
 
 orw_status orw_screen_choose(const orw_archive *archive, int count, const float *x, const double *bound, double spacing,
                              int least, int most, int *chosen, int *found) {
     const double shrink = 0.8, rounding = 1e-6;
-    const size_t D = (size_t)archive->columns->varying;
+    const size_t F = (size_t)orw_columns_feature_count(archive->columns);
     ORW_LOCAL(orw_free) double *nearest = calloc((size_t)count, sizeof *nearest);
     ORW_LOCAL(orw_free) int *compared = calloc((size_t)count, sizeof *compared); /* with so many of the archive */
     ORW_LOCAL(orw_free) int *order = calloc((size_t)count, sizeof *order);
     if (!nearest || !compared || !order) return orw_error(ORW_ERR_SYSTEM, "no memory for %d candidates", count);
-    spacing = fmax(spacing, rounding);
+    spacing = fmax(spacing * sqrt(archive->columns->varying), rounding);
     for (int c = 0; c < count; c++) nearest[c] = spacing, order[c] = c;
     qsort_r(order, (size_t)count, sizeof *order, compare_bounds, (void *)bound);
     for (*found = 0; *found < least && spacing >= rounding; spacing *= shrink, most = least)
         for (int k = 0; k < count && *found < most; k++) {
             const int c = order[k];
             while (compared[c] < archive->count && nearest[c] >= spacing)
-                nearest[c] = distance(x + (size_t)c * D, orw_archive_x(archive, compared[c]++), D, nearest[c]);
-            if (nearest[c] >= spacing && lies_apart(x, D, c, chosen, *found, spacing)) chosen[(*found)++] = c;
+                nearest[c] = distance(x + (size_t)c * F, orw_archive_features(archive, compared[c]++), F, nearest[c]);
+            if (nearest[c] >= spacing && lies_apart(x, F, c, chosen, *found, spacing)) chosen[(*found)++] = c;
         }
     return ORW_OK;
 }

@@ -5,8 +5,6 @@
 #include "archive.h"
 #include "orw/private/search.h"
 
-enum { ORW_FIRST_DESIGNS = 8 }; /* that are spread over the table, before anything is predicted */
-
 /* ---- settings.c */
 
 typedef struct orw_search_settings {

@@ -2,6 +2,7 @@
 #include <math.h>
 #include <string.h>
 
+#include "../../src/search/screen.h"
 #include "../scratch.h"
 #include "../tap.h"
 #include "orw/local.h"
@@ -43,6 +44,18 @@ static void test_features(const orw_columns *columns) {
        "an amount is as far from zero as it is large");
 }
 
+/* The flow's encoding has a wide gap between 0 and the least amount, 10.3. */
+static void test_spacing(const orw_columns *columns) {
+    const float designs[3][WIDTH] = {{0, 3, 0, 20, 80}, {0, 3, 10.3f, 20, 80}, {1, 3, 0, 20, 80}};
+    ORW_LOCAL(orw_archive_clear) orw_archive archive = {.columns = columns};
+    float features[2][FEATURES];
+    int chosen[2], found;
+    orw_archive_add(&archive, designs[0], 1);
+    for (int i = 0; i < 2; i++) orw_columns_features(columns, designs[i + 1], features[i]);
+    orw_screen_choose(&archive, 2, features[0], (double[]){2, 1}, 0.35, 1, 2, chosen, &found);
+    ok(found == 1 && chosen[0] == 1, "another category lies apart from a scored design, and the least amount does not");
+}
+
 static void test_mutants(const orw_tabular *table) {
     const float *row = table->rows + WIDTH, *donor = table->rows + (ptrdiff_t)3 * WIDTH;
     orw_stream stream = orw_stream_open(1, ORW_PURPOSE_TEST, 0, 0);
@@ -68,6 +81,7 @@ int main(void) {
             "20 categories are one-hot"))
         return done_testing();
     test_features(orw_tabular_of(set)->columns);
+    test_spacing(orw_tabular_of(set)->columns);
     test_mutants(orw_tabular_of(set));
     return done_testing();
 }

@@ -46,6 +46,19 @@ static void test_prediction(void) {
     ok(chosen[0] < 2 && chosen[1] == 2 && chosen[2] == 3, "a choice makes its neighbour less attractive");
 }
 
+/* The first designs are the worst of 400, and the bound far from all is the prior's. */
+static void test_prior(void) {
+    enum { COUNT = 400 };
+    float reward[COUNT];
+    for (int i = 0; i < COUNT; i++) reward[i] = (float)i;
+    ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(COUNT, reward);
+    ORW_LOCAL(orw_gaussian_process_destroy) orw_gaussian_process *process = NULL;
+    double bound[2];
+    orw_gaussian_process_fit(&archive, &process);
+    orw_gaussian_process_bounds(process, 2, (float[]){1e5f, 250}, bound);
+    ok(bound[1] > bound[0], "once the search has left its first designs behind, a good one comes before the unknown");
+}
+
 static void test_choice(void) {
     ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(1, (float[]){0});
     const float x[] = {0, 0.1f, 3, 3, 3.5f, 6};
@@ -70,6 +83,7 @@ int main(void) {
     if (orw_columns_parse("{\"names\": [\"x\"], \"mean\": [0], \"scale\": [1]}", &line) != ORW_OK) return 2;
     test_replay();
     test_prediction();
+    test_prior();
     test_choice();
     ok(outage_after(2) == 30, "a long streak of failures is an outage");
     ok(outage_after(10) == 0, "unless most calls fail anyway");
