@@ -81,9 +81,10 @@ cost() {
         for (i = 1; i < n; i += 2) {
             if (costs[i] !~ "^" name "(-|$)") continue
             hours = costs[i + 1] / 3600
-            said = said (said ? " and " : "") sprintf("`%s` takes " (hours < 10 ? "%.1f" : "%.0f") " core-hours", costs[i], hours)
+            said = said (said ? ", " : "") last
+            last = sprintf("`%s` takes " (hours < 10 ? "%.1f" : "%.0f") " core-hours", costs[i], hours)
         }
-        print "In the [profile](../../docs/running.md#profiles) `evidence`, " said "." }' experiments/profiles.tsv
+        print "In the [profile](../../docs/running.md#profiles) `evidence`, " said (said ? " and " : "") last "." }' experiments/profiles.tsv
 }
 # The same costs in the columns that scripts written for 0.1.0 and 0.2.0 read.
 expected_times() {
