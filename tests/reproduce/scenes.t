@@ -16,7 +16,7 @@ run "$BUILD/bin/text_image" "$ORW_ROOT/experiments/text_image/plain.conf" --out 
     --set prompts.others=0 --set solver.steps=3 --set evaluate.count=108 --set finetune.rounds=1 --set finetune.updates_per_round=1 \
     --set finetune.warmup=0 --set finetune.rate=1e-3 --set behaviour.ema=0 --set finetune.batch=12 --set parallel.shards=1
 is "$status" 0 "a run of one update"
-run "$ORW_ROOT/analysis/figures.sh" out plain text_image/prompts
+run env ORW="$BUILD/bin/orw" "$ORW_ROOT/analysis/figures.sh" out plain text_image/prompts
 awk '!/^#/ { alike[++n] = $2; images[n] = $3 } END { exit !(n == 2 && images[1] > 200 && alike[2] > 3 * alike[1]) }' \
     out/figures/data/text_image/runs/orw-alpha0-seed1/alike.tsv
 report $? "ends far beyond the base model's distance from real scenes" || cat tap.out tap.err out/figures/data/text_image/runs/*/alike.tsv
