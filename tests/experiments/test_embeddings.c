@@ -17,10 +17,11 @@ typedef struct evaluation {
     double *values;
 } evaluation;
 
+/* The model must follow its prompts: otherwise samples are as far apart within a prompt as across them. */
 static evaluation look_at_base(const char *embeddings) {
     evaluation read = {0};
-    if (system(ORW_FORMAT("\"$BUILD/bin/text_image\" \"$ORW_ROOT/experiments/text_image/smoke.conf\" --quiet --out out "
-                          "--stage rewards --set prompts.file=prompts.txt --set prompts.others=0 "
+    if (system(ORW_FORMAT("\"$BUILD/bin/text_image\" \"$ORW_ROOT/experiments/text_image/plain.conf\" --quiet --out out "
+                          "--stage rewards --set prompts.file=prompts.txt --set prompts.others=0 --set solver.steps=3 "
                           "--set evaluate.count=%d --set evaluate.embeddings=%s",
                           COUNT, embeddings)) == 0)
         if (orw_run_file_read(BASE "/run.h5", "evaluation", &read.columns, &read.names, &read.rows, &read.values))
@@ -52,7 +53,7 @@ static double by_definition(const char *path) {
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
     ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
-    const char *model = "out/text_image/dual_encoder/model.h5";
+    const char *model = ORW_FORMAT("%s/data/models/scenes-dual_encoder.h5", getenv("ORW_ROOT"));
     if (orw_samples_read(path, &samples) || orw_model_load(model, &encoder, &values, NULL) || orw_tape_create(&tape))
         return NAN;
     orw_tape_begin(tape, false);
