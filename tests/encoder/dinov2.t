@@ -28,9 +28,8 @@ fi
 "$orw" judge cifar10:first.bin > judged.tsv
 is "$(awk '!/^#/ { print (($3 - 0.820473) ^ 2 < 1e-10) }' judged.tsv)" 1 "variety as by transformers"
 is "$(awk '!/^#/ { print ($8 + 0 > 0.9 && $8 != "nan") }' judged.tsv)" 1 "the probe that comes with the source names them"
-like "$(distances cifar10:first.bin --dataset cifar10:noise0.bin)" '^3115\.[789] ' "the distance of two halves as by transformers, 3115.85"
-for noise in 0 16 32 64; do part "$count" 3 $noise > noise$noise.bin; done
-found=$(distances cifar10:noise16.bin cifar10:noise32.bin cifar10:noise64.bin --dataset cifar10:noise0.bin)
-echo "$found" | rising
-report $? "images are the farther from themselves, the more noise they have: $found"
+found=$(distances cifar10:first.bin cifar10:noise16.bin cifar10:noise32.bin cifar10:noise64.bin --dataset cifar10:noise0.bin)
+like "$found" '^3115\.[789] ' "the distance of two halves as by transformers, 3115.85"
+echo "${found#* }" | rising
+report $? "images are the farther from themselves, the more noise they have: ${found#* }"
 done_testing
