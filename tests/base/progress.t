@@ -3,14 +3,14 @@
 script -qec true /dev/null > /dev/null 2>&1 || skip_all "no script of util-linux, which makes a terminal"
 tiny='--set pretrain.updates=60 --set pretrain.batch=2 --set parallel.shards=2 --set checkpoint.updates=1000000 --stage base'
 command="$BUILD/bin/target_image $("$ORW_ROOT/tests/smoke" smoke fast) $tiny"
-longer="$command --set pretrain.batch=32" # a terminal is written to ten times a second
+longer="$command --set pretrain.batch=32" # a run of under a tenth of a second rewrites nothing anywhere
 escape=$(printf '\033')
 rewritten() { grep -o "$escape\[Kbase: update [0-9]*/60" "$1" | sort -u | wc -l | tr -d ' '; }
 lines() { grep -c 'base: update' "$1"; } # what is rewritten ends no line
 
-$command --out log 2> log.txt
+$longer --out log 2> log.txt
 is "$(rewritten log.txt):$(lines log.txt)" "0:1" "in a log: one line at the end, none more in a minute"
-$command --out verbose --verbose 2> verbose.txt
+$longer --out verbose --verbose 2> verbose.txt
 is "$(rewritten verbose.txt)" 0 "nor is anything rewritten with --verbose"
 $command --out quiet --quiet > quiet.txt 2>&1
 is "$(cat quiet.txt)" "" "--quiet: not a word"

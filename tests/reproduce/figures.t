@@ -97,8 +97,10 @@ mkdir tools
 printf '#!/bin/sh\n' > tools/gnuplot
 chmod +x tools/gnuplot
 cp -r "$out/figures" kept
+touch "$out/figures/hand-drawn.svg"
 PATH=$PWD/tools:$PATH figures "$out" quick > /dev/null
 is "$(tables)" "$was" "drawn again, every table has the same bytes"
+exists "$out/figures/hand-drawn.svg" "and a drawing of one's own is left alone"
 rm -r "$out/figures"
 mv kept "$out/figures"
 
