@@ -12,7 +12,10 @@
 /* MPI's leaks are told from ours without full stack traces of all allocations, which would double the time of the
  * tests. What it allocates as it begins and ends is ignored, and its components stay loaded, so that they have names
  * for tests/sanitizer.supp. */
-#ifdef __SANITIZE_ADDRESS__
+#ifndef __has_feature
+#define __has_feature(name) 0
+#endif
+#if defined(__SANITIZE_ADDRESS__) || __has_feature(address_sanitizer)
 #include <dlfcn.h>
 #include <sanitizer/lsan_interface.h>
 int dlclose(void *library) {
