@@ -124,6 +124,43 @@ static void check_unblend(orw_tape *tape, orw_field reference) {
        left);
 }
 
+enum { SIDE = 32, TIMES = 24, LARGE = 2 * SIDE * SIDE };
+
+/* What the velocity adds to the second channel's mean, on paths to a grey picture. Up to t = 0.15 a photograph keeps
+ * that. */
+static double added_colour(orw_tape *tape, orw_field field) {
+    static float at[LARGE], v[LARGE];
+    const double step = log(0.15 / 0.007) / TIMES;
+    orw_stream stream = orw_stream_open(2, ORW_PURPOSE_TEST, 0, 0);
+    double sum = 0;
+    for (int i = 0; i < TIMES; i++) {
+        const float time = (float)(0.007 * exp((i + 0.5) * step));
+        orw_stream_normals(&stream, at, LARGE);
+        for (int k = 0; k < LARGE; k++) at[k] *= 1 - time;
+        if (!run(field.network, tape, field.values, 1, at, &time, NULL, v)) abort();
+        for (int k = 1; k < LARGE; k += 2) sum += v[k] * time * step / (SIDE * SIDE);
+    }
+    return sum;
+}
+
+/* Fine-tuning for a colour shifts the predicted noise at all times, and the blend takes that back near noise. */
+static void check_colour(orw_tape *tape) {
+    static const float grey[LARGE];
+    ORW_LOCAL(orw_network_destroy) orw_network *network = build(tiny, "height=32 width=32");
+    ORW_LOCAL(orw_network_destroy) orw_network *blended = NULL;
+    ORW_LOCAL(orw_network_destroy) orw_network *plain = NULL;
+    ORW_LOCAL(orw_free) float *base = random_values(network, 1, 0.2f), *tuned = random_values(network, 1, 0.2f);
+    ORW_LOCAL(orw_free) float *values = NULL;
+    tuned[orw_network_parameter(network, orw_network_find(network, "conv_out.bias"))->offset + 1] -= 0.05f;
+    if (orw_network_blend(network, base, 0.07, &blended) != ORW_OK ||
+        orw_network_unblend(blended, tuned, &(orw_blend_samples){1, grey, NULL}, &plain, &values) != ORW_OK)
+        abort();
+    const double before = added_colour(tape, (orw_field){network, base});
+    const double kept = (added_colour(tape, (orw_field){plain, values}) - before) /
+                        (added_colour(tape, (orw_field){blended, tuned}) - before);
+    ok(fabs(kept - 1) < 0.1, "it keeps a gain in colour (%.3f of it)", kept);
+}
+
 int main(void) {
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     ORW_LOCAL(orw_network_destroy) orw_network *plain = build(tiny, "num_classes=3 text_width=2 text_encoder=e");
@@ -143,5 +180,6 @@ int main(void) {
     check_cost(tape, blended, reference);
     check_texts(tape, (orw_field[]){blended, tuned, reference});
     check_unblend(tape, reference);
+    check_colour(tape);
     return done_testing();
 }

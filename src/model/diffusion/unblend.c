@@ -14,9 +14,7 @@
 #include "unet2d.h"
 
 enum { POINTS = 96, BATCH = 4, CHUNK = 1024 /* pixels */ };
-static const double earliest = 0.005, latest = 0.97, ridge = 1e-4;
-/* An error that all pixels share tints the picture if it is made near noise, so there it counts so many times more. */
-static const double offset_weight = 10;
+static const double earliest = 0.005, latest = 0.97, ridge = 1e-3;
 
 /* A row has the 3 x 3 inputs of a pixel in the order of the layer's weights, a 1 for its bias, and the targets. */
 typedef struct regression {
@@ -25,7 +23,8 @@ typedef struct regression {
     float *features;       /* [BATCH, height, width, inputs] */
     float *change;         /* [BATCH, height, width, targets]: what the blend does to the layer's output */
     float *rows, *product; /* [CHUNK, columns], [columns, columns] */
-    double *mean, *gram;   /* [columns] of one point; [columns, columns], summed over the points */
+    float *row;            /* [columns] */
+    double *gram;          /* [columns, columns], summed over the points */
 } regression;
 
 static void clear_regression(regression *self) {
@@ -33,7 +32,7 @@ static void clear_regression(regression *self) {
     free(self->change);
     free(self->rows);
     free(self->product);
-    free(self->mean);
+    free(self->row);
     free(self->gram);
 }
 
@@ -52,9 +51,9 @@ static orw_status open_regression(const orw_network *network, regression *self) 
                          .change = calloc(pixels * (size_t)network->channels, sizeof(float)),
                          .rows = calloc(CHUNK * columns, sizeof(float)),
                          .product = calloc(columns * columns, sizeof(float)),
-                         .mean = calloc(columns, sizeof(double)),
+                         .row = calloc(columns, sizeof(float)),
                          .gram = calloc(columns * columns, sizeof(double))};
-    if (self->features && self->change && self->rows && self->product && self->mean && self->gram) return ORW_OK;
+    if (self->features && self->change && self->rows && self->product && self->row && self->gram) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "no memory for a regression on %d inputs", self->unknowns);
 }
 
@@ -77,22 +76,47 @@ static void fill_row(const regression *self, int point, int pixel, float *row) {
     memcpy(row, self->change + (first + (size_t)pixel) * (size_t)self->targets, (size_t)self->targets * sizeof *row);
 }
 
-/* The mean over the point's pixels of their squared errors, plus `of_mean` times their squared mean error. */
-static void add_point(regression *self, int point, double of_mean) {
-    const int pixels = self->height * self->width, n = self->columns;
-    memset(self->mean, 0, (size_t)n * sizeof *self->mean);
-    for (int first = 0; first < pixels; first += CHUNK) {
-        const int count = pixels - first < CHUNK ? pixels - first : CHUNK;
-        for (int i = 0; i < count; i++) {
-            float *row = self->rows + (size_t)i * (size_t)n;
-            fill_row(self, point, first + i, row);
-            for (int c = 0; c < n; c++) self->mean[c] += (double)row[c] / pixels;
+/* The mean row of a square block of pixels, which the picture's edge may cut. */
+static void fill_block(const regression *self, int point, int top, int left, int side, float *row) {
+    const int bottom = (int)fmin(top + side, self->height), right = (int)fmin(left + side, self->width);
+    const float share = 1.0f / (float)((bottom - top) * (right - left));
+    memset(row, 0, (size_t)self->columns * sizeof *row);
+    for (int y = top; y < bottom; y++)
+        for (int x = left; x < right; x++) {
+            fill_row(self, point, y * self->width + x, self->row);
+            for (int c = 0; c < self->columns; c++) row[c] += share * self->row[c];
         }
-        orw_gemm(true, false, n, n, count, 1.0f / (float)pixels, self->rows, n, self->rows, n, 0, self->product, n);
+}
+
+/* Adds `weight` times the mean over the point's blocks of their squared mean errors. */
+static void add_blocks(regression *self, int point, int side, double weight) {
+    const int across = (self->width + side - 1) / side, blocks = across * ((self->height + side - 1) / side);
+    const int n = self->columns;
+    for (int first = 0; first < blocks; first += CHUNK) {
+        const int count = blocks - first < CHUNK ? blocks - first : CHUNK;
+        float *row = self->rows;
+        for (int i = first; i < first + count; i++, row += n)
+            fill_block(self, point, i / across * side, i % across * side, side, row);
+        orw_gemm(true, false, n, n, count, (float)(weight / blocks), self->rows, n, self->rows, n, 0, self->product, n);
         for (size_t k = 0; k < (size_t)n * (size_t)n; k++) self->gram[k] += self->product[k];
     }
-    for (size_t k = 0; k < (size_t)n * (size_t)n; k++)
-        self->gram[k] += of_mean * self->mean[k / (size_t)n] * self->mean[k % (size_t)n];
+}
+
+/* The square of the factor by which a change at time t, of a pattern of this size, grows until t = 1. That is exact for
+ * Gaussian pictures whose power grows as the square of the size, as that of photographs does. */
+static double sensitivity(int side, double t) {
+    const double power = 0.09 * side * side;
+    return power / (t * t * power + (1 - t) * (1 - t));
+}
+
+/* An error counts by what it does to the sample: the mean of a large block far more than a pixel, above all near noise.
+ */
+static void add_point(regression *self, int point, double t) {
+    double finer = 0;
+    for (int side = 1; side < 2 * fmax(self->height, self->width); side *= 2) {
+        add_blocks(self, point, side, sensitivity(side, t) - finer);
+        finer = sensitivity(side, t);
+    }
 }
 
 /* Evenly in log t, since an error of predicted noise moves a sample by its integral over log t. */
@@ -127,7 +151,7 @@ static orw_status add_batch(const orw_network *network, float *values, const orw
         const float t = time_of_point(schedule, first + i), gain = orw_schedule_at(schedule, t).gain;
         for (size_t k = (size_t)i * D; k < (size_t)(i + 1) * D; k++)
             self->change[k] = (blended->data[k] - self->change[k]) / gain;
-        add_point(self, i, t < network->blend_until ? offset_weight : 0);
+        add_point(self, i, t);
     }
     return ORW_OK;
 }
