@@ -40,8 +40,19 @@ static double quantile_of(float reward, const float *rewards, size_t count) {
     return gsl_cdf_ugaussian_Pinv(fmax(below, 0.5) / (double)count);
 }
 
-/* Targets are quantiles, less the mean one of the designs that the search began with. So an unknown design is expected
+/* The mean quantile among rewards[count] of the designs that the search began with. So an unknown design is expected
  * to be like a row of the table, and not like the good designs that have been chosen since. */
+static double prior_mean(const orw_archive *archive, const float *rewards, size_t count) {
+    const int first = (int)fmin(fmax(ORW_FIRST_DESIGNS, archive->from_table), archive->count);
+    int used = 0;
+    double mean = 0;
+    for (int i = 0; i < first; i++) used += !orw_archive_outage(archive, i);
+    for (int i = 0; i < first; i++)
+        if (!orw_archive_outage(archive, i)) mean += quantile_of(archive->reward[i], rewards, count) / used;
+    return mean;
+}
+
+/* Targets are quantiles, less the prior's mean. */
 static void take_designs(orw_gaussian_process *self, const orw_archive *archive) {
     float reward[MOST] = {0};
     for (int rank = 0; rank < archive->count; rank++) {
@@ -52,9 +63,7 @@ static void take_designs(orw_gaussian_process *self, const orw_archive *archive)
         set_features(self, self->count++, orw_archive_design(archive, i));
     }
     if (self->count == 0) return;
-    const int first = (int)fmin(fmax(ORW_FIRST_DESIGNS, archive->from_table), archive->count);
-    double prior = 0;
-    for (int i = 0; i < first; i++) prior += quantile_of(archive->reward[i], reward, self->count) / first;
+    const double prior = prior_mean(archive, reward, self->count);
     for (size_t i = 0; i < self->count; i++) self->y[i] = quantile_of(reward[i], reward, self->count) - prior;
 }
 

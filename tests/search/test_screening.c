@@ -59,6 +59,18 @@ static void test_prior(void) {
     ok(bound[1] > bound[0], "once the search has left its first designs behind, a good one comes before the unknown");
 }
 
+/* The bound at the first of `count` designs, of which only two have a score. */
+static double bound_before_failures(int count) {
+    float reward[100] = {1, 2};
+    for (int i = 2; i < count; i++) reward[i] = NAN;
+    ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(count, reward);
+    ORW_LOCAL(orw_gaussian_process_destroy) orw_gaussian_process *process = NULL;
+    double bound;
+    orw_gaussian_process_fit(&archive, &process);
+    orw_gaussian_process_bounds(process, 1, (float[]){0}, &bound);
+    return bound;
+}
+
 static void test_choice(void) {
     ORW_LOCAL(orw_archive_clear) orw_archive archive = on_a_line(1, (float[]){0});
     const float x[] = {0, 0.1f, 3, 3, 3.5f, 6};
@@ -84,6 +96,7 @@ int main(void) {
     test_replay();
     test_prediction();
     test_prior();
+    ok(bound_before_failures(100) == bound_before_failures(2), "an outage among the first designs changes no bound");
     test_choice();
     ok(outage_after(2) == 30, "a long streak of failures is an outage");
     ok(outage_after(10) == 0, "unless most calls fail anyway");
