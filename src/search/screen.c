@@ -21,14 +21,15 @@ static int compare_bounds(const void *a, const void *b, void *bounds) {
     return bound[i] == bound[j] ? i - j : bound[i] > bound[j] ? -1 : 1;
 }
 
-static bool lies_apart(const float *x, size_t F, int candidate, const int *others, int count, double spacing) {
+static bool lies_apart(const float *features, size_t F, int candidate, const int *others, int count, double spacing) {
     for (int k = 0; k < count; k++)
-        if (distance(x + (size_t)candidate * F, x + (size_t)others[k] * F, F, spacing) < spacing) return false;
+        if (distance(features + (size_t)candidate * F, features + (size_t)others[k] * F, F, spacing) < spacing)
+            return false;
     return true;
 }
 
-orw_status orw_screen_choose(const orw_archive *archive, int count, const float *x, const double *bound, double spacing,
-                             int least, int most, int *chosen, int *found) {
+orw_status orw_screen_choose(const orw_archive *archive, int count, const float *features, const double *bound,
+                             double spacing, int least, int most, int *chosen, int *found) {
     const double shrink = 0.8, rounding = 1e-6;
     const size_t F = (size_t)orw_columns_feature_count(archive->columns);
     ORW_LOCAL(orw_free) double *nearest = calloc((size_t)count, sizeof *nearest);
@@ -42,8 +43,9 @@ orw_status orw_screen_choose(const orw_archive *archive, int count, const float 
         for (int k = 0; k < count && *found < most; k++) {
             const int c = order[k];
             while (compared[c] < archive->count && nearest[c] >= spacing)
-                nearest[c] = distance(x + (size_t)c * F, orw_archive_features(archive, compared[c]++), F, nearest[c]);
-            if (nearest[c] >= spacing && lies_apart(x, F, c, chosen, *found, spacing)) chosen[(*found)++] = c;
+                nearest[c] =
+                    distance(features + (size_t)c * F, orw_archive_features(archive, compared[c]++), F, nearest[c]);
+            if (nearest[c] >= spacing && lies_apart(features, F, c, chosen, *found, spacing)) chosen[(*found)++] = c;
         }
     return ORW_OK;
 }

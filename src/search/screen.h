@@ -4,10 +4,10 @@
 
 #include "archive.h"
 
-/* chosen[*found], at most `most`: the candidates with the highest bound whose features x[count, F] lie `spacing` (root
- * mean square over the encoded columns) from the archive and from each other. The spacing shrinks while there are fewer
- * than `least`, but a copy is never chosen. */
-orw_status orw_screen_choose(const orw_archive *archive, int count, const float *x, const double *bound, double spacing,
-                             int least, int most, int *chosen, int *found);
+/* chosen[*found], at most `most`: the candidates with the highest bound whose features[count, F] lie `spacing` *
+ * sqrt(D) from the archive's and from each other, where the flow encodes a design in D numbers. The spacing shrinks
+ * while there are fewer than `least`, but a copy is never chosen. */
+orw_status orw_screen_choose(const orw_archive *archive, int count, const float *features, const double *bound,
+                             double spacing, int least, int most, int *chosen, int *found);
 
 #endif
