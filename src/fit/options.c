@@ -115,7 +115,7 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.spacing", ORW_REAL, "", "0.15", 0, 100, NULL,
      "screening prefers candidates at least this far from every scored design, as the root mean square over "
-     "standardised columns",
+     "encoded columns",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"weight.target_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
      "choose tau in each round so that the effective sample size of the weights is this share of the batch, whatever "
