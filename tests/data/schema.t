@@ -29,6 +29,13 @@ is "$(sed -n 3p tap.out | xargs)" "2.5 -4" "a table in which every cell has a un
 table x '1 cm' '5 mm' '8 mm'
 typed
 like "$(cells) $(warning)" "^1 cm|5 mm|8 mm .*'x'.*category" "mixed units are no numbers"
+for odd in '0.089 mm' 89 n/a ''; do
+    { echo x,y && seq 60 | awk -v odd="$odd" '{ print ($1 == 7 ? odd : 100 + $1 " um") "," $1 * 7 % 31 + 0.5 }'; } > t.csv
+    typed
+    like "$err" "'x'.*'$odd'.*'um'" "one cell '$odd' among measurements is named"
+    typed --set data.types=x=real
+    like "$status $err" "^2 .*[ ']${odd:-empty}[ ']" "also if the column is declared"
+done
 table x 304L 316L
 typed
 like "$(cells) $(warning)" "^304L.*x=real" "nor are names that end in a letter"

@@ -150,7 +150,13 @@ static orw_status infer_kind(const orw_table_draft *draft, orw_typed_column *col
     const bool quantities = found->quantities > 1 && 2 * (found->quantities + found->numbers) > found->count;
     const bool one_unit = quantities && !column->survey.mixed_units;
     column->type.kind = sign ? ORW_COLUMN_ID : ORW_COLUMN_CATEGORY;
-    if (one_unit && !notes && !orw_header_is_note(column->name) && is_mostly_distinct(column, rows))
+    const bool measured = !notes && !orw_header_is_note(column->name) && is_mostly_distinct(column, rows);
+    if (one_unit && measured && column->survey.has_odd)
+        return orw_error(ORW_ERR_INPUT,
+                         "found '%s', expected a number with the unit '%s' in every row; data.drop leaves the column "
+                         "out, data.types can make it a category",
+                         column->survey.odd, column->survey.first.unit);
+    if (one_unit && measured)
         return orw_error(ORW_ERR_INPUT,
                          "found '%s', expected a number without its unit; data.drop leaves the column out, data.types "
                          "can make it real or a category",
@@ -162,6 +168,11 @@ static orw_status infer_kind(const orw_table_draft *draft, orw_typed_column *col
                          ORW_SHORTENED(found->first_word));
     if (column->survey.digits == rows)
         warn_of_codes(draft, column);
+    else if (sign && quantities && column->survey.mixed_units && column->survey.first.known)
+        orw_draft_warn_of_guess(
+            draft, column,
+            ORW_FORMAT("has '%s' beside cells in '%s', and is left out", column->survey.odd, column->survey.first.unit),
+            "id", "confirms that; to keep it as numbers, give all its cells one unit");
     else if (sign && column->free_text)
         orw_draft_warn_of_guess(draft, column, ORW_FORMAT("%s, and is left out", sign), "id",
                                 "confirms that; a category needs fewer or shorter texts");

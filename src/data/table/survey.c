@@ -27,16 +27,25 @@ static orw_status add_number(orw_survey *survey, const char *cell) {
     return orw_error(ORW_ERR_SYSTEM, "no memory for the cells of a column");
 }
 
+/* Returns whether it has the first one's unit. */
+static bool add_quantity(orw_survey *survey, const orw_quantity *quantity) {
+    if (survey->quantities++ == 0) survey->first = *quantity;
+    const bool same = strcmp(quantity->unit, survey->first.unit) == 0;
+    survey->first.known = survey->first.known || quantity->known;
+    survey->mixed_units = survey->mixed_units || !same;
+    return same;
+}
+
 orw_status orw_survey_add(orw_survey *survey, const char *cell) {
     orw_quantity quantity;
     survey->cells++;
     if (orw_text_flaw(cell)) return ORW_OK;
-    if (orw_is_number_or_percentage(cell)) return add_number(survey, cell);
-    if (!orw_quantity_read(cell, &quantity)) return ORW_OK;
-    if (survey->quantities++ == 0) survey->first = quantity;
-    survey->first.known = survey->first.known || quantity.known;
-    survey->mixed_units = survey->mixed_units || strcmp(quantity.unit, survey->first.unit) != 0;
-    return ORW_OK;
+    const bool number = orw_is_number_or_percentage(cell);
+    const bool fits =
+        number ? !strpbrk(cell, "123456789") : orw_quantity_read(cell, &quantity) && add_quantity(survey, &quantity);
+    if (!fits && !survey->has_odd) orw_text_shortened(cell, survey->odd);
+    survey->has_odd = survey->has_odd || !fits;
+    return number ? add_number(survey, cell) : ORW_OK;
 }
 
 static bool holds_codes(const orw_survey *survey) {

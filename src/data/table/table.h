@@ -125,6 +125,8 @@ typedef struct orw_survey {
     int digits;                    /* cells that have nothing else */
     bool mixed_units;              /* of the quantities */
     orw_quantity first;            /* of them */
+    bool has_odd;                  /* a cell that is neither zero nor a quantity with the first one's unit */
+    char odd[ORW_SHORT_TEXT];      /* the first such cell */
     char padded[ORW_SHORT_TEXT];   /* the first of digits alone with a leading zero; "": none */
     char too_long[ORW_SHORT_TEXT]; /* likewise, with digits that float32 loses */
     json_t *texts;                 /* the set of the first ORW_MOST_LEVELS + 1 different numbers */

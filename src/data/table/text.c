@@ -57,12 +57,17 @@ static orw_status refuse_cell(const reading *r, int line, int column, const char
 
 static orw_status refuse_text(const reading *r, int column, const char *cell) {
     const char *hint = "";
-    const int line = r->row.line;
+    const int line = r->row.line, place = r->draft->place[column];
+    const orw_survey *survey = r->draft->typed && place >= 0 ? &r->draft->typed[place].survey : NULL;
+    orw_quantity quantity;
     if (orw_is_number_or_percentage(cell))
         return refuse_cell(r, line, column, cell,
                            ORW_FORMAT("a decimal %s, as %s", r->mark == ORW_COMMA ? "comma" : "point",
                                       r->decided ? ORW_FORMAT("in line %d", r->decided) : "data.decimal says"));
-    if (r->draft->place[column] == ORW_SCORE)
+    if (survey && survey->has_odd && survey->quantities > survey->numbers && orw_quantity_read(cell, &quantity))
+        return refuse_cell(r, line, column, cell,
+                           ORW_FORMAT("one unit in all cells of the column, which also has '%s'", survey->odd));
+    if (place == ORW_SCORE)
         hint = " or an empty cell (data.scores)";
     else if (!r->layout.quantities[column])
         hint = *cell ? "; data.drop leaves a column out, data.class takes it for classes, data.types for categories"
