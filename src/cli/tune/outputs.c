@@ -25,7 +25,7 @@ static int write_designs(const char *out, const tune_run *run) {
     return RUN_ORW(run, "sample", ORW_FORMAT("%s/policy.h5", out), ORW_FORMAT("%s/samples.h5", out), "--count", "1000");
 }
 
-/* The base model's samples above the policy's. Both evaluations start from the same noise. */
+/* The base model's samples above the policy's, with a white row between. Both evaluations start from the same noise. */
 static orw_status write_sheet(const char *path, const tune_run *run) {
     enum { COLUMNS = 16, MOST = 3 * COLUMNS, SCALE = 2 };
     ORW_LOCAL(orw_samples_free) orw_samples before = {0}, after = {0};
@@ -36,13 +36,17 @@ static orw_status write_sheet(const char *path, const tune_run *run) {
         return orw_error(ORW_ERR_INPUT, "%s: its samples differ from the base model's in number or size", run->folder);
     const int columns = after.count < COLUMNS ? after.count : COLUMNS;
     const int count = after.count < MOST ? after.count / columns * columns : MOST;
-    const size_t half = (size_t)count * (size_t)after.height * (size_t)after.width;
+    const size_t area = (size_t)after.height * (size_t)after.width;
+    const size_t half = (size_t)count * area, lower = half + (size_t)columns * area;
     const size_t shown = after.channels < 3 ? 1 : 3; /* without transparency, or any further channels */
-    ORW_LOCAL(orw_free) uint8_t *pixels = malloc(2 * half * shown);
+    ORW_LOCAL(orw_free) uint8_t *pixels = malloc((lower + half) * shown);
     if (!pixels) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
-    for (size_t i = 0; i < 2 * half; i++)
-        memcpy(pixels + i * shown, (i < half ? before : after).pixels + i % half * (size_t)after.channels, shown);
-    return orw_grid_write(path, 2 * count, after.height, after.width, (int)shown, pixels, columns, SCALE);
+    memset(pixels, 255, lower * shown);
+    for (size_t i = 0; i < half; i++) {
+        memcpy(pixels + i * shown, before.pixels + i * (size_t)after.channels, shown);
+        memcpy(pixels + (lower + i) * shown, after.pixels + i * (size_t)after.channels, shown);
+    }
+    return orw_grid_write(path, 2 * count + columns, after.height, after.width, (int)shown, pixels, columns, SCALE);
 }
 
 static int write_images(const char *out, const tune_settings *settings, tune_run *run) {

@@ -62,8 +62,10 @@ typedef struct judging {
 static void tell_distance(const judging *self, const char *column, const char *to, char text[ORW_FORMATTED]) {
     double distance[2];
     if (read_column(self->table, column, distance))
-        orw_format(text, "the distance to %s is %.*f before, %.*f after (smaller is better)", to,
-                   distance[0] < 100 ? 3 : 0, distance[0], distance[0] < 100 ? 3 : 0, distance[1]);
+        orw_format(text,
+                   "the distance to %s is %.*f before, %.*f after\nit grows when samples get worse, and also when they "
+                   "become alike",
+                   to, distance[0] < 100 ? 3 : 0, distance[0], distance[0] < 100 ? 3 : 0, distance[1]);
 }
 
 static void tell_confidence(const judging *self, char text[ORW_FORMATTED]) {
