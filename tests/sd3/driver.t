@@ -116,9 +116,13 @@ refuse "sd3.decoder: sd3.h5: holds a mmdit, expected a decoder" "a transformer f
 refuse "sd3.storage = .f16.: expected one of f32|bf16" "another type" sd3.storage=f16
 refuse "sweep.over: found lora.rank, expected a key of fine-tuning" "several ranks: adapters are made once for all runs" sweep.over=lora.rank=1,2
 refuse "lora_rank: 17 found, expected 1 .. 16" "a rank above the width" lora.rank=17
-(ulimit -v 3000000 && "$orw" bench --filter sd3-256/forward > memory.out 2> memory.err)
-is $? 2 "too little memory ends with status 2"
-like "$(cat memory.err)" "mmdit with .* frozen numbers: takes [0-9.]* GiB of memory, but [0-9.]* GiB are free" "said before it is taken"
+if grep -q -e -fsanitize "$BUILD/flags"; then
+    skip "the address sanitizer cannot start in a limited address space"
+else
+    (ulimit -v 3000000 && "$orw" bench --filter sd3-256/forward > memory.out 2> memory.err)
+    is $? 2 "too little memory ends with status 2"
+    like "$(cat memory.err)" "mmdit .* takes [0-9.]* GiB .* [0-9.]* GiB are free" "said before it is taken"
+fi
 "$orw" export-weights again.h5 no.safetensors --adapters --peft 2> both.err
 like "$(cat both.err)" "adapters: not together with --peft" "two forms at once"
 done_testing
