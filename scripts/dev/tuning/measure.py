@@ -1,0 +1,115 @@
+#!/usr/bin/env python3
+"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. Each case takes about 45 core-minutes.
+
+Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
+It needs NumPy, the models ddpm-cifar10, dinov2-small and siglip-base, and CIFAR-10. `pipeline_gain` needs diffusers too.
+
+  minutes          CPU time of `orw tune`
+  wins             the chance that a tuned sample has a higher reward than a base sample
+  variance         of the pixels, over the base model's
+  sure .. share    as `orw judge` prints them; with a text, class_variety and share are of its subject
+  tilted           the distance to real images that score alike, as `orw distance` prints it
+  gain             of the mean reward
+  pipeline_gain    the same between the exported pipeline and the base model, both sampled in diffusers"""
+from __future__ import annotations
+
+import argparse
+import importlib
+import importlib.util
+import os
+import subprocess
+from pathlib import Path
+
+import numpy as np
+
+HERE = Path(__file__).resolve().parent
+ROOT = HERE.parents[2]
+ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
+REWARDS = {"jpeg_size": "jpeg_size", **{name: f"python:{HERE / 'rewards.py'}:{name}" for name in ("random", "blue", "green", "layout", "contrast")}}
+SUBJECTS = ["horse", "dog", "ship", "truck"]
+JUDGED = ["sure", "variety", "class_variety", "share"]
+COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted") for when in ("_before", "")), "gain", "pipeline_gain"]
+NOISE = 90005
+
+
+def orw(*words: object) -> list[list[str]]:
+    done = subprocess.run([ORW, *map(str, words)], capture_output=True, text=True, check=False)
+    if done.returncode:
+        raise SystemExit(done.stderr)
+    return [line.split("\t") for line in done.stdout.splitlines()]
+
+
+def before_and_after(table: list[list[str]], names: list[str]) -> dict[str, float]:
+    return {name + when: float(row[table[0].index(name)]) for name in names for when, row in zip(("_before", ""), table[1:])}
+
+
+def draw(model: object, path: Path, count: int) -> Path:
+    if not path.exists():
+        orw("sample", model, path, "--count", count, "--seed", NOISE, "--solver", "abm", "--steps", 14)
+    return path
+
+
+def draw_in_diffusers(folder: Path, path: Path, count: int) -> Path:
+    """With the scheduler of the model card."""
+    if not path.exists():
+        diffusers, torch = importlib.import_module("diffusers"), importlib.import_module("torch")
+        pipeline = diffusers.DiffusionPipeline.from_pretrained(folder)
+        pipeline.scheduler = diffusers.DPMSolverMultistepScheduler.from_config(pipeline.scheduler.config)
+        images = pipeline(batch_size=count, num_inference_steps=20, generator=torch.manual_seed(NOISE)).images
+        np.save(path, np.stack(images))
+    return path
+
+
+def scores(path: Path, case: str) -> list[float]:
+    reward = [REWARDS[case]] if case in REWARDS else ["clip", "--set", f"reward.text=a photo of a {case}"]
+    return [float(row[1]) for row in orw("score", "--dataset", f"npy:{path}", "--reward", *reward) if not row[0].startswith("#")]
+
+
+def tune(run: Path, case: str, seed: int) -> float:
+    """The time is known only for a run that is made here from its start."""
+    fresh, began = not run.exists(), sum(os.times()[2:4])
+    if not (run / "pipeline").exists():
+        orw("tune", BASE, *([REWARDS[case]] if case in REWARDS else ["--text", f"a photo of a {case}"]), "--seed", seed, "--jobs", 1, "--out", run)
+    return (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
+
+
+def measure(out: Path, case: str, seed: int, count: int) -> dict[str, float]:
+    run = out / f"{case}-{seed}"
+    found = {"minutes": tune(run, case, seed)}
+    files = [draw(BASE, out / f"base-{count}.npy", count), draw(run / "policy.h5", out / f"{run.name}-{count}.npy", count)]
+    sets = [f"npy:{path}" for path in files]
+    found["variance"] = np.load(files[1]).var(axis=0).mean() / np.load(files[0]).var(axis=0).mean()
+    found |= before_and_after(orw("judge", *sets, *(["--class", case] if case in SUBJECTS else [])), JUDGED)
+    before, after = (np.array(scores(path, case)) for path in files)
+    found |= {"wins": (1 + np.sign(after[:, None] - before).mean()) / 2, "gain": after.mean() - before.mean()}
+    if case in REWARDS:
+        table = orw("distance", *sets, "--dataset", "cifar10:test", "--judge", "dinov2-small", "--count", count, "--reward", REWARDS[case])
+        found |= before_and_after(table, ["tilted"])
+    if importlib.util.find_spec("diffusers") and case != "random":
+        pipelines = {"base": Path(os.environ.get("ORW_DATA", ROOT / "data"), "models", BASE), run.name: run / "pipeline"}
+        means = [np.mean(scores(draw_in_diffusers(folder, out / f"{name}-{count}-diffusers.npy", count // 4), case)) for name, folder in pipelines.items()]
+        found["pipeline_gain"] = float(means[1] - means[0])
+    return found
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("out", type=Path, metavar="OUT", help="gets the runs and their samples")
+    parser.add_argument("table", type=Path, metavar="TABLE")
+    parser.add_argument("cases", nargs="+", choices=[*REWARDS, *SUBJECTS])
+    parser.add_argument("--seeds", nargs="+", type=int, default=[4001, 4002, 4003])
+    parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
+    args = parser.parse_args()
+    args.out.mkdir(parents=True, exist_ok=True)
+    if not args.table.exists():
+        args.table.write_text("\t".join(["# case", "seed", "count", *COLUMNS]) + "\n")
+    for start in ((case, seed, args.count) for seed in args.seeds for case in args.cases):
+        key = "".join(f"{part}\t" for part in start)
+        if f"\n{key}" not in args.table.read_text():
+            found = measure(args.out, *start)
+            with args.table.open("a") as table:
+                print(key + "\t".join(f"{found.get(name, np.nan):.4g}" for name in COLUMNS), file=table)
+
+
+if __name__ == "__main__":
+    main()

@@ -1,0 +1,29 @@
+"""Rewards for measure.py. The defaults of `orw tune` were chosen on `blue`, on small files and on a horse."""
+from __future__ import annotations
+
+import zlib
+
+import numpy as np
+from numpy.typing import NDArray
+
+
+def random(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    return np.array([np.random.default_rng(zlib.crc32(image.tobytes())).normal() for image in images], np.float32)
+
+
+def blue(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    return np.asarray((images[..., 2] - images[..., 0]).mean(axis=(1, 2)), np.float32)
+
+
+def green(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    return np.asarray(images[..., 1].mean(axis=(1, 2)) - images.mean(axis=(1, 2, 3)), np.float32)
+
+
+def layout(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    """The left half is brighter than the right."""
+    left, right = np.array_split(images, 2, axis=2)
+    return np.asarray(left.mean(axis=(1, 2, 3)) - right.mean(axis=(1, 2, 3)), np.float32)
+
+
+def contrast(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    return np.asarray(images.mean(axis=3).std(axis=(1, 2)), np.float32)
