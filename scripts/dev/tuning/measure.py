@@ -25,7 +25,7 @@ import numpy as np
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
-REWARDS = {"jpeg_size": "jpeg_size", **{name: f"python:{HERE / 'rewards.py'}:{name}" for name in ("random", "blue", "green", "layout", "contrast")}}
+REWARDS = {"jpeg_size": "jpeg_size", **{name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("random", "blue", "green", "layout", "contrast")}}
 SUBJECTS = ["horse", "dog", "ship", "truck"]
 JUDGED = ["sure", "variety", "class_variety", "share"]
 COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted") for when in ("_before", "")), "gain", "pipeline_gain"]
