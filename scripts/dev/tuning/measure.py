@@ -8,7 +8,7 @@ It needs NumPy, the models ddpm-cifar10, dinov2-small and siglip-base, and CIFAR
   wins             the chance that a tuned sample has a higher reward than a base sample
   variance         of the pixels, over the base model's
   sure .. share    as `orw judge` prints them; with a text, class_variety and share are of its subject
-  tilted           the distance to real images that score alike, as `orw distance` prints it
+  tilted, images   the distance to real images that score alike, and their effective number, as `orw distance` prints them
   gain             of the mean reward
   pipeline_gain    the same between the exported pipeline and the base model, both sampled in diffusers"""
 from __future__ import annotations
@@ -28,7 +28,7 @@ ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
 REWARDS = {"jpeg_size": "jpeg_size", **{name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("random", "blue", "green", "layout", "contrast")}}
 SUBJECTS = ["horse", "dog", "ship", "truck"]
 JUDGED = ["sure", "variety", "class_variety", "share"]
-COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted") for when in ("_before", "")), "gain", "pipeline_gain"]
+COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted", "images") for when in ("_before", "")), "gain", "pipeline_gain"]
 NOISE = 90005
 
 
@@ -84,7 +84,7 @@ def measure(out: Path, case: str, seed: int, count: int) -> dict[str, float]:
     found |= {"wins": (1 + np.sign(after[:, None] - before).mean()) / 2, "gain": after.mean() - before.mean()}
     if case in REWARDS:
         table = orw("distance", *sets, "--dataset", "cifar10:test", "--judge", "dinov2-small", "--count", count, "--reward", REWARDS[case])
-        found |= before_and_after(table, ["tilted"])
+        found |= before_and_after(table, ["tilted", "images"])
     if importlib.util.find_spec("diffusers") and case != "random":
         pipelines = {"base": Path(os.environ.get("ORW_DATA", ROOT / "data"), "models", BASE), run.name: run / "pipeline"}
         means = [np.mean(scores(draw_in_diffusers(folder, out / f"{name}-{count}-diffusers.npy", count // 4), case)) for name, folder in pipelines.items()]
