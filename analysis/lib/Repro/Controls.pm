@@ -30,7 +30,7 @@ sub differ_in_reward_only {
     return 0 if $run->{alpha} != $control->{alpha} || control_method($run) ne control_method($control);
     return 0 if $control->{method} eq 'control' && number($run->{config}{'weight.control_variate'});
     my @keys = map { /\Arun\.(\w+\.\w+)\z/ } map { keys %{ $_->{about} } } $run, $control;
-    return all { ($run->{config}{$_} // '') eq ($control->{config}{$_} // '') } grep { !/\A(?:weight\.tau\z|\Q$run->{method}\E\.)/ } 'reward', 'run.adapters', @keys;
+    return all { ($run->{config}{$_} // '') eq ($control->{config}{$_} // '') } grep { !/\A(?:weight\.tau\z|\Q$run->{method}\E\.)/ } 'reward', 'run.adapters', 'weight.control_variate', @keys;
 }
 
 # Nothing where the experiment has none.

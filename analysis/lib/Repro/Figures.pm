@@ -13,7 +13,7 @@ use Repro::Page qw(page_script panel_script);
 use Repro::Panels qw(panel_of is_kind);
 use Repro::Plot qw(quoted);
 use Repro::Rows qw(has_rows);
-use Repro::Runs qw(select_settings);
+use Repro::Runs qw(select_settings with_neighbours);
 use Repro::Styles qw(assign_styles);
 use Repro::Svg qw(shorten_svg);
 use Repro::Table qw(content_of copy_file make_folder names_in number read_table read_with_defaults refuse write_file);
@@ -230,12 +230,13 @@ sub changes_told {
 }
 
 sub draw_figure {
-    my ($at, $results, $experiment, @rows) = @_;
+    my ($at, $results, $own, @rows) = @_;
+    my $experiment = with_neighbours($own, $results->{experiments}, map { split ' ', $_->{runs} } @rows);
     my ($name, $title) = @{ $rows[0] }{qw(name title)};
     $title = for_rows($title) if grep { has_rows($_->{first}) } @{ $experiment->{settings} };
     $title = for_drawn($title, map { $_->{first} } @{ $experiment->{settings} });
     my @panels = map { panel_of($results, $experiment, $rows[$_], @rows > 1 ? "$name-" . ($_ + 1) : $name) } 0 .. $#rows;
-    my @sheets = sheets_of($at, $experiment, @rows);
+    my @sheets = sheets_of($at, $own, @rows);
     my $has_content = @panels || @sheets && $rows[0]{kind} eq 'samples';
     my $missing = what_is_missing($results, $experiment, @rows);
     $missing //= "found too few settings or samples for the kind $rows[0]{kind}" if $rows[0]{is_users} && !$has_content;

@@ -229,8 +229,8 @@ sub tradeoff {
             label => $labels[$_], meaning => meaning_of($sweeps[$_][0]{first}, 1), dx => 3, dy => 4, interval => 'bars', marks => 'all')
     } 0 .. $#sweeps;
     push @series, stored($data, "$name.base.dat", [ $x, $y ], [ [ @{ $series[0]{rows}[0] }[ 0, 1 ] ] ], label => 'base model', meaning => 'base', no_line => 1, marks => 'end');
-    my @alphas = uniq map { join ', ', map { $_->{alpha} } @$_ } @sweeps;
-    return { method => over_seeds(@settings) . ' Each line leads from the base model through α = ' . join(' or through ', @alphas) . '.',
+    my @alphas = uniq map { join ', ', map { $_->{alpha} } @$_ } grep { @$_ > 1 } @sweeps;
+    return { method => over_seeds(@settings) . ' Lines begin at the base model.' . (@alphas ? ' Those with several marks lead through α = ' . join(' or through ', @alphas) . '.' : ''),
         plot => plot_of_pair($results, $row, $settings[0], @series) };
 }
 

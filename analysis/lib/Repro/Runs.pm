@@ -9,7 +9,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use Repro::Table qw(content_of number read_pairs read_table);
-our @EXPORT_OK = qw(parse_selector read_experiment select_settings uses_paper_loss);
+our @EXPORT_OK = qw(parse_selector read_experiment select_settings uses_paper_loss with_neighbours);
 
 sub read_config {
     my ($text) = @_;
@@ -169,6 +169,21 @@ sub select_settings {
     for my $condition (@conditions) { @settings = grep { meets($_->{first}, $condition) } @settings }
     my @named = grep { $group eq '*' || $_->{group} eq $group } @settings;
     return @named ? @named : grep { $_->{group} eq "$group-w2" } @settings;
+}
+
+# A setting of another experiment, as seen from the folder of runs beside it.
+sub as_neighbour {
+    my ($name, $setting) = @_;
+    my %by_seed = map { $_->{seed} => { %$_, name => "../../$name/runs/$_->{name}" } } values %{ $setting->{by_seed} };
+    return { %$setting, by_seed => \%by_seed, first => $by_seed{ $setting->{first}{seed} }, map { $_ => "$name\@$setting->{$_}" } qw(group name) };
+}
+
+# The experiment with the settings of those ALL that the selectors name as EXPERIMENT@GROUP.
+sub with_neighbours {
+    my ($experiment, $all, @selectors) = @_;
+    my %named = map { /\A([\w-]+)\@/ ? ($1 => 1) : () } @selectors;
+    my @added = map { my $name = $_->{name}; map { as_neighbour($name, $_) } @{ $_->{settings} } } grep { $named{ $_->{name} } } @$all;
+    return { %$experiment, settings => [ @{ $experiment->{settings} }, @added ] };
 }
 
 sub uses_paper_loss {

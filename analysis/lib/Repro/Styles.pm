@@ -8,10 +8,11 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(first sum uniq);
 use Repro::Controls qw(is_control);
+use Repro::Table qw(number);
 our @EXPORT_OK = qw(meaning_of assign_styles);
 
 my %COLOUR = (paper => '#A8A8A8', base => '#000000', control => '#CC79A7', orw => '#D55E00', sweep => '#0072B2', offline => '#009E73',
-    raft => '#E69F00', reft => '#7A4B00', tilt => '#7B2FBE', best_of_n => '#7FA800');
+    raft => '#E69F00', reft => '#7A4B00', tilt => '#7B2FBE', best_of_n => '#7FA800', variate => '#A50F15');
 my @SPARE = ('#005F5F', '#E6002E', '#B8A000', '#FF33CC', '#00B8B8', '#660033');
 
 # With the W2 term the blue darkens as α grows: [α, red, green, blue].
@@ -31,7 +32,10 @@ sub blue {
 # meaning_of(RUN, [ALL_ALPHAS]): a key of %COLOUR, the name of another method, or the α of ORW with the W2 term.
 sub meaning_of {
     my ($run, $all_alphas) = @_;
-    return is_control($run) ? 'control' : $run->{method} ne 'orw' ? $run->{method} : $all_alphas ? 'sweep' : $run->{alpha} > 0 ? $run->{alpha} : 'orw';
+    return 'control' if is_control($run);
+    return $run->{method} if $run->{method} ne 'orw';
+    return number($run->{config}{'weight.control_variate'}) ? 'variate' : 'sweep' if $all_alphas;
+    return $run->{alpha} > 0 ? $run->{alpha} : 'orw';
 }
 
 sub is_alpha { return $_[0] =~ /\A[0-9]/ }

@@ -68,17 +68,27 @@ sub model_of {
 
 my %WORDS = ('weight.tau' => 'τ = {}', 'even_digit.score' => '{} reward', 'weight.normalise' => 'weights: {}', 'finetune.rate' => 'learning rate {}',
     'behaviour.refresh' => 'refresh every {}', 'tilt.beta' => 'β = {}', reward => '{}', 'base.init' => '{}', 'reward.text' => '{}',
-    'weight.normalise=none' => 'raw weights', 'weight.normalise=mean' => 'weights of mean 1');
+    'weight.normalise=none' => 'raw weights', 'weight.normalise=mean' => 'weights of mean 1',
+    'weight.control_variate' => 'control variate b = {}', 'weight.control_variate=0' => "the paper's loss");
 
-# Best-of-N has no weights, RAFT and ReFT have no τ, and neither τ nor the reward's own keys affect a control.
+# Best-of-N has no weights, RAFT and ReFT have no τ, an adaptive τ ignores the key, and neither τ nor the reward's own keys affect a control.
 sub affects {
     my ($key, $run) = @_;
     return $key !~ /\Aweight\./ if $run->{method} eq 'best_of_n';
+    return 0 if $key eq 'weight.tau' && number($run->{config}{'weight.target_ess'});
     return $key ne 'weight.tau' if $run->{method} =~ /\Ar[ae]ft\z/;
     return !is_control($run) || $key ne 'weight.tau' && index($key, ($run->{config}{reward} // '') . '.') != 0;
 }
 
 sub alpha_words { my ($run) = @_; return $run->{constraint} ? 'α that keeps ' . join ' of ', reverse split /=/, $run->{constraint} : "α = $run->{alpha}" }
+
+# As in src/loop/adapt.c: where equal weights would leave the control variate no gradient, a control gives adaptive weights to random samples.
+sub control_words {
+    my ($config) = $_[0]{config};
+    my $is_random = number($config->{'weight.target_ess'}) && (number($config->{'weight.control_variate'}) // 0) >= 1
+        && ($config->{'weight.control_limit'} // '') ne 'local';
+    return $is_random && $_[0]{method} ne 'control' ? 'random reward' : 'no reward';
+}
 
 # A label for each of the settings that stand in one figure: what tells them apart.
 sub labels_of {
@@ -86,7 +96,7 @@ sub labels_of {
     my @runs = map { $_->{first} } @settings;
     my $value = sub { my ($run, $key) = @_; my $text = $run->{config}{$key} // $run->{about}{"run.$key"} // ''; number($text) // $text };
     my @keys = uniq sort map { /\Arun\.(\w+\.\w+|adapters)\z/ ? $1 : () } map { keys %{ $_->{about} } } @runs;
-    @keys = grep { my $key = $_; uniq(map { $value->($_, $key) } grep { affects($key, $_) } @runs) > 1 } 'reward', @keys;
+    @keys = grep { my $key = $_; uniq(map { $value->($_, $key) } grep { affects($key, $_) } @runs) > 1 } uniq 'reward', 'weight.control_variate', @keys;
     my $rivals = grep { $_->{method} !~ /\A(?:orw|offline|control)\z/ } @runs;
     my $alphas = uniq(map { alpha_words($_) } @runs) > 1 || !@keys;
     my $label = sub {
@@ -96,7 +106,7 @@ sub labels_of {
         my $plain = $run->{method} =~ /\A(?:orw|control)\z/ && (!$rivals || is_control($run));
         my $alpha = number($run->{config}{'finetune.target_distance'}) ? "adaptive α from $run->{alpha}" : alpha_words($run);
         return join ', ', 'best-of-N', @words if $run->{method} eq 'best_of_n';
-        return join ', ', $plain ? () : $run->{method}, is_control($run) ? 'no reward' : (), $alphas ? $alpha : (), @words;
+        return join ', ', $plain ? () : $run->{method}, is_control($run) ? control_words($run) : (), $alphas ? $alpha : (), @words;
     };
     # Many keys may come with one change, as with another model: the last ones go while labels stay distinct. One stays, unless it only
     # concerns the evaluation.
