@@ -112,8 +112,8 @@ typedef enum orw_normalise { ORW_NORMALISE_NONE, ORW_NORMALISE_MEAN, ORW_NORMALI
  * over the global batch; or exp(tau r), orw's weight, to tell what a loss does from what a weight does. */
 typedef enum orw_advantage { ORW_ADVANTAGE_PROMPT, ORW_ADVANTAGE_BATCH, ORW_ADVANTAGE_EXPONENTIAL } orw_advantage;
 /* What the control variate takes out: the mean weight; no more of it than leaves every refresh stable; the mean weight
- * at each point of the path. */
-typedef enum orw_control_limit { ORW_LIMIT_NONE, ORW_LIMIT_STABLE, ORW_LIMIT_LOCAL } orw_control_limit;
+ * at each point of the path; the mean weight, with errors of a negative weight clipped. */
+typedef enum orw_control_limit { ORW_LIMIT_NONE, ORW_LIMIT_STABLE, ORW_LIMIT_LOCAL, ORW_LIMIT_CLIP } orw_control_limit;
 typedef struct orw_method orw_method;
 struct orw_method {
     /* What the method is. */

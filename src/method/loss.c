@@ -34,6 +34,17 @@ orw_tensor *orw_plus_distance(const orw_method *self, orw_terms *terms, orw_tens
     return orw_plus_distance_at(self, terms, terms, loss);
 }
 
+/* A negative weight rewards a large error without bound, so the network would unlearn to denoise samples of a low
+ * reward. Such an error is clipped a little above v_ref's, which leaves it no gradient. The margin is wider near noise:
+ * there a tuned flow rightly expects other samples, whereas near t = 1 all good flows agree. */
+static bool clip_negative(orw_terms *terms, const orw_tensor *error, float *weight) {
+    const float margin = 0.15f, *t = orw_terms_t(terms);
+    const orw_tensor *reference = reference_error(terms);
+    for (int i = 0; reference && i < error->shape[0]; i++)
+        if (weight[i] < 0 && t[i] * error->data[i] > (t[i] + margin) * reference->data[i]) weight[i] = 0;
+    return reference;
+}
+
 orw_tensor *orw_weighted_flow(const orw_method *self, orw_terms *terms) {
     orw_tape *tape = orw_terms_tape(terms);
     orw_tensor *error = orw_flow_error(terms);
@@ -43,6 +54,7 @@ orw_tensor *orw_weighted_flow(const orw_method *self, orw_terms *terms) {
     float *above = orw_tape_scratch(tape, (size_t)count * sizeof *above);
     if (!b || !above) return NULL;
     for (int i = 0; i < count; i++) above[i] = weight[i] - b[i];
+    if (self->limit == ORW_LIMIT_CLIP && !clip_negative(terms, error, above)) return NULL;
     orw_tensor *moved = orw_squared_error(tape, orw_terms_v(terms), orw_terms_v_old(terms));
     return orw_add(tape, orw_weighted_sum(tape, error, above), orw_weighted_sum(tape, moved, b));
 }

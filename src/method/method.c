@@ -17,10 +17,11 @@ const orw_option orw_method_options[] = {
      "and "
      "more reverses it (docs/methods.md)",
      ORW_STAGE_FINETUNE},
-    {"weight.control_limit", ORW_CHOICE, "", "none", 0, 0, "none|stable|local",
-     "limits the control variate's b, without which long runs with alpha > 0 can diverge. stable: at most the smallest "
-     "weight plus alpha; for normalised weights. local: the expected weight at x_t; scores every sample again in every "
-     "update, and can drift in long runs (docs/methods.md)",
+    {"weight.control_limit", ORW_CHOICE, "", "none", 0, 0, "none|stable|local|clip",
+     "keeps the control variate from diverging in long runs. clip: an error with a negative weight is clipped a little "
+     "above the base model's. stable: b is at most the smallest weight plus alpha; for normalised weights. local: b is "
+     "the expected weight at x_t; scores every sample again in every update, and can drift in long runs "
+     "(docs/methods.md)",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"advantage.of", ORW_CHOICE, "", "prompt", 0, 0, "prompt|batch|exponential",
      "how rewards become advantages. prompt: standardised per prompt (over the batch if there are none); batch: over "
@@ -48,6 +49,7 @@ static orw_normalise normalise_from(const char *word) {
 
 static orw_control_limit limit_from(const char *word) {
     if (strcmp(word, "local") == 0) return ORW_LIMIT_LOCAL;
+    if (strcmp(word, "clip") == 0) return ORW_LIMIT_CLIP;
     return strcmp(word, "stable") == 0 ? ORW_LIMIT_STABLE : ORW_LIMIT_NONE;
 }
 

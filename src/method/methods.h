@@ -32,7 +32,7 @@ orw_tensor *orw_plus_distance_at(const orw_method *self, orw_terms *terms, orw_t
  *
  *     sum_i [ (w_i - b) e_i + b mean (v - v_old)^2 ],   b = control_variate times the batch's mean weight,
  *
- * or less, or the mean weight near x_t (weight.control_limit).
+ * or less, or the mean weight near x_t, or with e_i clipped where w_i < b (weight.control_limit).
  *
  * The gradient of w e contains b grad e, which knows no reward. Its expectation is that of b grad |v - E[u | x_t]|^2,
  * and v_old = E[u | x_t] where v_old is the flow of its own samples. So both have one minimiser, E[w u | x_t] / E[w |

@@ -24,11 +24,12 @@ typedef struct bench {
     orw_batch *batch;
     orw_method method;
     const float *present; /* NULL: all are */
-    float report[ORW_REPORT_SLOTS], u[NUMBERS], old[NUMBERS], ref[NUMBERS], v[NUMBERS], gradient[NUMBERS];
+    float report[ORW_REPORT_SLOTS], t[COUNT], u[NUMBERS], old[NUMBERS], ref[NUMBERS], v[NUMBERS], gradient[NUMBERS];
 } bench;
 
 static bool open_bench(bench *self) {
     memset(self, 0, sizeof *self);
+    for (int i = 0; i < COUNT; i++) self->t[i] = 0.4f;
     for (int i = 0; i < COUNT; i++)
         for (int k = 0; k < WIDTH; k++) {
             self->u[i * WIDTH + k] = (support[kind[i]][k] - at[k]) / 0.6f;
@@ -65,6 +66,7 @@ static double loss_at(bench *self, const float *v) {
     orw_terms terms = {.tape = self->tape,
                        .count = COUNT,
                        .D = WIDTH,
+                       .t = self->t,
                        .groups = self->batch->groups,
                        .group = self->method.group,
                        .weight = self->batch->weight,
@@ -172,6 +174,50 @@ static void test_control_variate(bench *self) {
        "control: goes to E[u] of its samples all the same");
     for (int i = 0; i < COUNT; i++) self->batch->reward[i] = rewards[kind[i]];
     choose(self, "orw", 0, "weight.normalise=none weight.control_variate=0");
+}
+
+static double error_at(const bench *self, const float *v, int i) {
+    return pow(v[i * WIDTH] - self->u[i * WIDTH], 2) + pow(v[i * WIDTH + 1] - self->u[i * WIDTH + 1], 2);
+}
+
+/* Each sample has a point of its own here, as near t = 1. Returns the largest error over v_ref's after 200 steps of
+ * gradient descent, each with a refresh. */
+static double worst_after_refreshes(bench *self, const char *settings) {
+    float v[NUMBERS];
+    double worst = 0;
+    if (!choose(self, "orw", 0.3, settings)) return NAN;
+    memcpy(v, self->ref, sizeof v);
+    for (int step = 0; step < 200; step++) {
+        memcpy(self->old, v, sizeof v);
+        loss_at(self, v);
+        for (int i = 0; i < NUMBERS; i++) v[i] -= 0.02f * self->gradient[i];
+    }
+    for (int i = 0; i < COUNT; i++) worst = fmax(worst, error_at(self, v, i) / error_at(self, self->ref, i));
+    for (int i = 0; i < NUMBERS; i++) self->old[i] = v_old[i % WIDTH];
+    return worst;
+}
+
+/* Does the clip leave the gradient alone, where v has this multiple of v_ref's error? */
+static bool is_unclipped(bench *self, double multiple, bool positive_only) {
+    float v[NUMBERS], plain[NUMBERS];
+    for (int i = 0; i < NUMBERS; i++) v[i] = self->u[i] + (float)sqrt(multiple) * (self->ref[i] - self->u[i]);
+    bool same = choose(self, "orw", 0.3, "weight.control_limit=none") && !isnan(loss_at(self, v));
+    memcpy(plain, self->gradient, sizeof plain);
+    same = same && choose(self, "orw", 0.3, "weight.control_limit=clip") && !isnan(loss_at(self, v));
+    for (int i = 0; i < NUMBERS; i++)
+        if (!positive_only || self->batch->weight[i / WIDTH] > self->batch->common_weight[i / WIDTH])
+            same = same && self->gradient[i] == plain[i];
+    return same;
+}
+
+static void test_clip(bench *self) {
+    ok(worst_after_refreshes(self, "weight.tau=1 weight.normalise=mean weight.control_variate=1.3") > 10,
+       "control variate: the error on samples of a low reward grows from refresh to refresh");
+    ok(fabs(worst_after_refreshes(self, "weight.control_limit=clip") - (1 + 0.15 / 0.4)) < 0.06,
+       "clip: it stops at 1 + 0.15 / t times the reference's");
+    ok(is_unclipped(self, 1.35, false) && !is_unclipped(self, 1.4, false), "clip: below that the gradient is the same");
+    ok(is_unclipped(self, 9, true), "clip: an error with a positive weight is never clipped");
+    choose(self, "orw", 0, "weight.normalise=none weight.control_variate=0 weight.control_limit=none weight.tau=0.7");
 }
 
 /* RAFT's limit is its data given that they are among the best: of the support, with the posterior's shares, kinds 0 and
@@ -462,6 +508,7 @@ int main(void) {
     if (!ok(open_bench(&self), "the bench can be built")) return done_testing();
     test_orw(&self);
     test_control_variate(&self);
+    test_clip(&self);
     test_minimiser(1);
     test_minimiser(2);
     test_minimiser(4);

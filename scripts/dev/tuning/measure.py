@@ -97,7 +97,7 @@ def main() -> None:
     parser.add_argument("out", type=Path, metavar="OUT", help="gets the runs and their samples")
     parser.add_argument("table", type=Path, metavar="TABLE")
     parser.add_argument("cases", nargs="+", choices=[*REWARDS, *SUBJECTS])
-    parser.add_argument("--seeds", nargs="+", type=int, default=[4001, 4002, 4003])
+    parser.add_argument("--seeds", nargs="+", type=int, default=[4002, 4003, 4004], help="the defaults were chosen on 101 and 4001")
     parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)
