@@ -68,9 +68,15 @@ static void forget_end(orw_finetune_state *state) {
     if (orw_table_get(state->evaluation, -1, "round") == (double)state->round) state->evaluation->rows--;
 }
 
+static int cosine_rounds(const orw_finetune_state *state) {
+    const int most = (int)orw_number_of(state->setup->place->config, "finetune.decay_rounds");
+    return most > 0 && most < state->rounds ? most : state->rounds;
+}
+
 static void tell_of_rate(const orw_finetune_state *state) {
     const orw_place *place = state->setup->place;
     if (orw_asks_for(place->config, "finetune.call_limit")) return; /* its length is not fixed anyway */
+    if (orw_asks_for(place->config, "finetune.decay_rounds") && state->round >= cosine_rounds(state)) return;
     if (place->extend && *orw_checkpoint_changes(state->work.checkpoint) && state->optimiser->decay)
         orw_warn(
             "%s: its learning rate had fallen by round %lld and rises again (finetune.final_share): this is not the "
@@ -139,7 +145,7 @@ static orw_status open_rest(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     const orw_plan *plan = &state->batch->plan;
     orw_optimiser_configure(state->optimiser, setup->place->config, "finetune",
-                            (int64_t)state->rounds * state->updates_per_round);
+                            (int64_t)cosine_rounds(state) * state->updates_per_round);
     if (setup->method->ratio_points) ORW_CALL(orw_batch_keep_log_ratio(state->batch));
     ORW_CALL(orw_minibatch_create(state, &state->minibatch));
     ORW_CALL(orw_relabel_open(state));

@@ -148,6 +148,15 @@ static orw_status blame_weights(const orw_finetune_state *state, orw_status stat
                      ORW_FORMAT("%s", orw_error_text()), (double)most);
 }
 
+/* The optimiser has the cosine decay, and this is the inverse-time decay that may follow it. */
+static void decay_further(orw_finetune_state *state) {
+    const orw_config *config = state->setup->place->config;
+    orw_optimiser *optimiser = state->optimiser;
+    const int64_t decay = (int64_t)orw_number_of(config, "finetune.decay_rounds") * state->updates_per_round;
+    if (decay > 0 && optimiser->step > decay)
+        optimiser->rate = orw_config_real(config, "finetune.rate") * (double)decay / (double)optimiser->step;
+}
+
 /* One gradient step with fresh t and x0, summed over shards in the fixed order. */
 orw_status orw_finetune_update(orw_finetune_state *state) {
     const float *report = state->trainer.report;
@@ -163,6 +172,7 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
         return orw_error(ORW_ERR_NUMERIC, "round %d, update %lld, seed %llu: no sample has a finite loss; expected one",
                          state->batch->round, (long long)state->optimiser->step,
                          (unsigned long long)state->setup->seed);
+    decay_further(state);
     ORW_CALL(blame_weights(state, orw_trainer_step(&state->trainer, state->behaviour.decay)));
     orw_baseline_learn(&state->baseline, report + ORW_REPORT_BASELINE);
     state->sums.updates++;

@@ -37,6 +37,7 @@ like "$status $(cmp kept o/$weights)$(grep pipeline tap.err)" '^0 warning: .*not
 variate() { sed -n 's/^\(weight.control_variate\|finetune.solver_steps\) = //p' "$1/tune.conf" | xargs; }
 
 like "$(variate o)" '^1\.[0-9]* [1-9]$' "a new folder has few steps and the control variate"
+like "$(grep -E 'control_limit|decay_rounds' o/tune.conf | sort | xargs)" 'decay_rounds = [1-9].*control_limit = clip$' "and what keeps a long run stable"
 run tune --out solver --prepare --set solver.kind=euler
 like "$(variate solver)" ' 0$' "a solver of the user's keeps its steps"
 mkdir earlier

@@ -43,6 +43,13 @@ run tune --out resumed --extend
 launcher=''
 is "$(grep -c 'goes on at round 3' tap.err) $(policy resumed)" "1 $(policy whole)" "a run resumes on two ranks with the same bits"
 
+decaying() { tune --set finetune.decay_rounds=2 --set finetune.updates_per_round=2 --set finetune.warmup=0 --set finetune.rate=1e-3 --set finetune.final_share=0.2 "$@"; }
+run decaying --out decayed
+is "$(column decayed learning_rate)" "0.0008828 0.0003172 0.00016 0.0001143 8.889e-05" "after finetune.decay_rounds of cosine decay, the learning rate falls as 1 / step"
+run decaying --out longer --set finetune.rounds=2 --set checkpoint.keep=true
+run decaying --out longer --extend
+is "$(grep -c 'rises again' tap.err) $(policy longer)" "0 $(policy decayed)" "so an extended run is the long run"
+
 fails 'finetune.target_distance.*alpha' "alpha cannot start from 0" tune --out refused --set run.main.alpha=0
 fails 'weight.target_ess.*tilt' "tilt needs a fixed tau" tune --out refused --set run.main.method=tilt
 done_testing
