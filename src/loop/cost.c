@@ -199,8 +199,9 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const int shard = learnt / orw_config_int(config, "parallel.shards");
     const double rounds = orw_planned_rounds(config);
     const double updates = orw_keeps_best(method) ? 0 : rounds * orw_config_int(config, "finetune.updates_per_round");
-    const bool reference = method->alpha > 0 || (method->limit == ORW_LIMIT_CLIP && method->control_variate > 0);
-    const int fixed = reference + (method->control_variate > 0 || !orw_method_is_weighted_flow(method));
+    const bool clips =
+        orw_method_is_weighted_flow(method) && method->limit == ORW_LIMIT_CLIP && method->control_variate > 0;
+    const int fixed = (method->alpha > 0 || clips) + (method->control_variate > 0 || !orw_method_is_weighted_flow(method));
     const bool local = method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0;
     units each = {0};
     orw_sampler sampler;

@@ -57,16 +57,23 @@ bool orw_key_decides_run(const orw_config *config, const char *key) {
            (!only_adds(option) || (strcmp(key, "finetune.on_nan") == 0 && orw_counts_as_worst(config)));
 }
 
-/* Of a run's changes, "at round 12: KEY = 1, now 2; KEY = ..", the first that decides how it ends; NULL: none does.
- * More rounds or calls at a rate that never falls are none. */
+/* Is the change "KEY = 1, now 2" one of the run's length that leaves the learning rate of earlier rounds alone? */
+static bool only_extends(const orw_config *config, const char *key, const char *change) {
+    const double decay = orw_number_of(config, "finetune.decay_rounds");
+    double before = 0, now = 0;
+    if (!orw_is_choice("finetune.rounds|finetune.calls", key)) return false;
+    if (orw_config_real(config, "finetune.final_share") >= 1) return true;
+    sscanf(change, " finetune.rounds = %lf, now %lf", &before, &now);
+    return decay > 0 && before >= decay && now >= decay;
+}
+
+/* Of a run's changes, "at round 12: KEY = 1, now 2; KEY = ..", the first that decides how it ends; NULL: none does. */
 static const char *deciding_change(const orw_config *config, const char *changes) {
-    const bool falls = orw_config_real(config, "finetune.final_share") < 1;
     for (const char *at = changes; *at; at += strcspn(at, ";\n"), at += *at != 0) {
         char key[64] = "";
         if (strncmp(at, "at round ", 9) == 0) at += strcspn(at, ":") + 1;
         sscanf(at, " %63[^ =;\n]", key);
-        if (orw_key_decides_run(config, key) && (falls || !orw_is_choice("finetune.rounds|finetune.calls", key)))
-            return at;
+        if (orw_key_decides_run(config, key) && !only_extends(config, key, at)) return at;
     }
     return NULL;
 }

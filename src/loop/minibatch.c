@@ -75,9 +75,17 @@ static int size_asked(const orw_config *config) {
     return orw_asks_for(config, "finetune.replay") ? orw_config_int(config, "finetune.batch") : 0;
 }
 
+static orw_status check_decay(const orw_config *config) {
+    if (!orw_asks_for(config, "finetune.decay_rounds") || orw_config_real(config, "finetune.final_share") > 0)
+        return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "finetune.final_share: found 0 with finetune.decay_rounds, after which nothing "
+                                    "would be learnt; expected a share above 0");
+}
+
 orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
     const int count = size_asked(config);
     ORW_CALL(orw_adapt_check(config, method)); /* programs check all of the loop's keys by this function */
+    ORW_CALL(check_decay(config));
     ORW_CALL(orw_best_check(config, method));
     ORW_CALL(orw_search_check(config, method));
     if (count) ORW_CALL(check(method, plan, count, orw_asks_for(config, "finetune.replay")));

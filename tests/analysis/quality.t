@@ -28,6 +28,10 @@ judge '' ''
 is "$status $err $(verdicts)" "0  holds holds holds holds holds" "small files of intact pictures meet every claim"
 judge 'dino_sure:0.5:0.4' 'dino_sure:0.5:0.9 dino_variety:0.77:0.3'
 is "$(verdicts)" "fails holds holds fails holds" "damage loses to best-of-N, and confidence by mode collapse is no improvement"
+judge 'dino_variety:0.77:0.1' ''
+is "$(verdicts)" "holds holds fails fails holds" "nor do collapsed pictures count as intact"
+judge 'blank_share:0:0.2 dino_sure:0.5:0.5' ''
+is "$(verdicts)" "holds holds holds fails holds" "nor blank ones, which best-of-N does not have"
 
 draw
 own='control variate b = 1.3|offline, no reward, control variate b = 2|'
@@ -42,6 +46,6 @@ END
 draw
 is "$(legend)" "ORW, ${own}ORW, the paper's loss|best-of-N|random reward, control variate b = 1.3|no reward, the paper's loss|base model|" \
     "with it, each loss has its own control"
-is "$(tail -q -n +3 $data/figure-quality-1.1.dat $data/figure-quality-1.3.dat | cut -f 2 | xargs)" "0.401 0.44 0.27" "and a line with its own numbers, also at the same α"
+is "$(tail -q -n +3 $data/figure-quality-1.1.dat $data/figure-quality-1.3.dat | cut -f 2 | xargs)" "0.501 0.44 0.27" "and a line with its own numbers, also at the same α"
 is "$(awk -F '\t' '$1 == "legend" && /ORW/ { print $3 }' out/figures/compression-quality/figure-quality.about | sort -u | wc -l)" 2 "in its own colour"
 done_testing

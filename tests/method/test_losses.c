@@ -217,6 +217,9 @@ static void test_clip(bench *self) {
        "clip: it stops at 1 + 0.15 / t times the reference's");
     ok(is_unclipped(self, 1.35, false) && !is_unclipped(self, 1.4, false), "clip: below that the gradient is the same");
     ok(is_unclipped(self, 9, true), "clip: an error with a positive weight is never clipped");
+    self->t[1] = 0.8f; /* of a low reward */
+    ok(is_unclipped(self, 1.18, false) && !is_unclipped(self, 1.2, false), "clip: each sample's own t sets its bound");
+    self->t[1] = 0.4f;
     choose(self, "orw", 0, "weight.normalise=none weight.control_variate=0 weight.control_limit=none weight.tau=0.7");
 }
 

@@ -49,6 +49,11 @@ is "$(column decayed learning_rate)" "0.0008828 0.0003172 0.00016 0.0001143 8.88
 run decaying --out longer --set finetune.rounds=2 --set checkpoint.keep=true
 run decaying --out longer --extend
 is "$(grep -c 'rises again' tap.err) $(policy longer)" "0 $(policy decayed)" "so an extended run is the long run"
+run decaying --out longer
+is "$status $(grep -c 'changed while' tap.err)" "0 0" "and is not reported as changed"
+"$ORW_ROOT/analysis/steps.pl" export judge --out longer
+is "$(perl -I"$ORW_ROOT/analysis/lib" -MRepro::Runs=read_experiment -e 'print scalar @{ read_experiment("longer", "adaptive")->{settings} }')" 1 "nor left out of the analysis"
+fails 'finetune.final_share: found 0' "a decay to 0 would waste the later rounds" decaying --out refused --set finetune.final_share=0
 
 fails 'finetune.target_distance.*alpha' "alpha cannot start from 0" tune --out refused --set run.main.alpha=0
 fails 'weight.target_ess.*tilt' "tilt needs a fixed tau" tune --out refused --set run.main.method=tilt

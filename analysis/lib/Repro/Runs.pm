@@ -63,11 +63,13 @@ sub shared_settings {
     return map { $_ => $run->{config}{$_} // '' } @keys;
 }
 
-# A change under way (--allow-change) to something that decides it. More rounds at a constant learning rate are none.
+# A change under way (--allow-change) to something that decides it. More rounds are none where they leave the earlier learning rates alone.
 sub changed_key {
     my ($run) = @_;
     my %decides = map { s/\A[!+*]//r => 1 } split ' ', $run->{about}{'run.decides'} // '';
-    delete $decides{'finetune.rounds'} if ($run->{config}{'finetune.final_share'} // 1) eq '1';
+    my $decay = number($run->{config}{'finetune.decay_rounds'});
+    my @lengths = ($run->{about}{changes} // '') =~ /finetune\.rounds = ([0-9]+), now ([0-9]+)/g;
+    delete $decides{'finetune.rounds'} if ($run->{config}{'finetune.final_share'} // 1) eq '1' || $decay && @lengths && !grep { $_ < $decay } @lengths;
     return (grep { $decides{$_} } ($run->{about}{changes} // '') =~ /([\w.]+) = /g)[0];
 }
 

@@ -8,6 +8,7 @@ use Exporter 'import';
 use List::Util qw(max min uniq);
 use Repro::Controls qw(is_control);
 use Repro::Rows qw(has_rows);
+use Repro::Runs qw(uses_paper_loss);
 use Repro::Table qw(number);
 our @EXPORT_OK = qw(alpha_words figure_labels floor short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words);
 
@@ -72,9 +73,11 @@ my %WORDS = ('weight.tau' => 'τ = {}', 'even_digit.score' => '{} reward', 'weig
     'weight.control_variate' => 'control variate b = {}', 'weight.control_variate=0' => "the paper's loss");
 
 # Best-of-N has no weights, RAFT and ReFT have no τ, an adaptive τ ignores the key, and neither τ nor the reward's own keys affect a control.
+# Without the control variate, not every loss is the paper's.
 sub affects {
     my ($key, $run) = @_;
     return $key !~ /\Aweight\./ if $run->{method} eq 'best_of_n';
+    return $run->{method} =~ /\A(?:orw|offline)\z/ && uses_paper_loss({ first => $run }) if $key eq 'weight.control_variate' && !number($run->{config}{$key});
     return 0 if $key eq 'weight.tau' && number($run->{config}{'weight.target_ess'});
     return $key ne 'weight.tau' if $run->{method} =~ /\Ar[ae]ft\z/;
     return !is_control($run) || $key ne 'weight.tau' && index($key, ($run->{config}{reward} // '') . '.') != 0;

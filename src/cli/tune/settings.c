@@ -190,7 +190,7 @@ static orw_status set_options(const tune_request *request, tune_settings *settin
     return orw_dictionary_set(keys, "checkpoint.keep", "true");
 }
 
-/* The defaults' few steps for training samples suit only their own solver and loss. */
+/* The defaults' few steps for training samples suit only their own solver and loss, and so do their limits. */
 static orw_status set_keys(const tune_request *request, tune_settings *settings) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
     ORW_CALL(orw_dictionary_create(&given));
@@ -199,6 +199,9 @@ static orw_status set_keys(const tune_request *request, tune_settings *settings)
     if (orw_dictionary_get(given, "solver.kind") || orw_dictionary_get(given, "solver.steps") ||
         (variate && atof(variate) < 1))
         ORW_CALL(orw_dictionary_set(settings->keys, "finetune.solver_steps", "0"));
+    if (variate && atof(variate) == 0) orw_dictionary_remove(settings->keys, "weight.control_limit");
+    if (orw_dictionary_get(given, "finetune.final_share"))
+        orw_dictionary_remove(settings->keys, "finetune.decay_rounds");
     return orw_dictionary_add(settings->keys, given);
 }
 
