@@ -3,7 +3,7 @@
 # The column is reward_mean unless you name another. Without a file, the plot is drawn in the terminal.
 args = ""; do for [i = 1:ARGC] { args = args.' "'.value("ARG".i).'"' }
 # gnuplot passes on nine arguments at most, so further ones are read from its command line.
-if (ARGC >= 9) { args = system("tr '\\0' '\\n' < /proc/$PPID/cmdline | sed '1,/[.]gp$/d; s/.*/\"&\"/' | paste -sd ' '") }
+if (ARGC >= 9) { args = system("tr '\\0' '\\n' < /proc/$PPID/cmdline | sed '1,/^-c$/d' | sed '1d; s/.*/\"&\"/' | paste -sd ' '") }
 runs = ""; image = ""; name = "reward_mean"
 do for [i = 1:words(args)] {
     arg = word(args, i); suffix = arg[strlen(arg) - 2:]
@@ -16,13 +16,16 @@ if (runs eq "") { print "usage: gnuplot -c band.gp RUN.h5... [COLUMN] [FILE.svg|
 orw = 'here=$(dirname "'.ARG0.'"); PATH="$here/../../build/bin:$here/../../../../bin:$PATH:build/bin"; orw export '
 # A column is taken from the rounds, or else from the evaluations. TABLE/COLUMN names the table.
 slash = strstrt(name, "/"); band = orw.'--band "'.name[slash + 1:].'" --table '
-if (slash) { table = name[1:slash - 1] } else { table = system(band.'metrics "'.word(runs, 1).'" 2> /dev/null') eq "" ? "evaluation" : "metrics" }
+has(where, i) = system(band.where.' "'.word(runs, i).'" 2> /dev/null') ne ""
+table = slash ? name[1:slash - 1] : (sum [i = 1:words(runs)] has("metrics", i)) ? "metrics" : "evaluation"
 if (system(band.table.runs." > /dev/null && echo ready") eq "") { exit status 2 } # orw has said why
+setting(i) = system(orw.'--provenance "'.word(runs, i).'" | grep -E "^run[.](setting|alpha)[[:space:]]"')
+if (sum [i = 2:words(runs)] (setting(i) ne setting(1))) { print "warning: these runs differ in their setting, so this is no mean over seeds" }
 data = "< ".band.table.runs." 2> /dev/null" # update, mean, deviation, minimum, maximum, half the interval, count
 half(width) = valid(6) ? width : 0 # one seed has no interval
 
 if (image eq "") { set terminal dumb noenhanced } else { eval "set terminal ".terminal." noenhanced"; set output image }
-set xlabel "update"; set ylabel name
+set xlabel "update"; set ylabel name; set title table."/".name[slash + 1:]
 set key below; set tics nomirror; set border 3
 set style fill transparent solid 0.25 noborder
 # Text cannot be shaded, so a terminal gets the band's two edges.

@@ -3,7 +3,7 @@
 # Without a file, the plot is drawn in the terminal.
 args = ""; do for [i = 1:ARGC] { args = args.' "'.value("ARG".i).'"' }
 # gnuplot passes on nine arguments at most, so further ones are read from its command line.
-if (ARGC >= 9) { args = system("tr '\\0' '\\n' < /proc/$PPID/cmdline | sed '1,/[.]gp$/d; s/.*/\"&\"/' | paste -sd ' '") }
+if (ARGC >= 9) { args = system("tr '\\0' '\\n' < /proc/$PPID/cmdline | sed '1,/^-c$/d' | sed '1d; s/.*/\"&\"/' | paste -sd ' '") }
 runs = ""; image = ""
 do for [i = 1:words(args)] {
     arg = word(args, i); suffix = arg[strlen(arg) - 2:]
@@ -22,7 +22,7 @@ folder(i) = system('basename "$(dirname "$(realpath "'.word(runs, i).'")")"')
 
 # Without the "# " before the first line, gnuplot knows every column by its name.
 set datafile separator tab
-if (image eq "") { set terminal dumb noenhanced } else { eval "set terminal ".terminal." noenhanced"; set output image }
-set xlabel "velocity distance to the base model"; set ylabel "mean reward"
+if (image eq "") { set terminal dumb size 79, 23 + words(runs) noenhanced } else { eval "set terminal ".terminal." noenhanced"; set output image }
+set xlabel "velocity distance to the base model"; set ylabel "mean reward"; if (image eq "") { set title "mean reward" }
 set key below vertical; set tics nomirror; set border 3
 plot for [i = 1:words(runs)] "< ".table(i)." | sed '1s/^# //'" using "distance":"reward_mean" with linespoints linewidth 1.5 title folder(i)

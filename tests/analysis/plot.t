@@ -17,6 +17,9 @@ like "$(plot column "$one" reward)" '^ *4 [|+].*\*' "the terminal shows the valu
 like "$(plot column "$one" distance)" '0\.25' "a column of the evaluations is found too"
 plot column "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$two" reward many.svg
 is "$(curves many.svg)" 11 "more runs than gnuplot passes on"
+cp "$ORW_ROOT/analysis/plot/column.gp" mine.plt
+gnuplot -c mine.plt "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$two" reward many.svg
+is "$(curves many.svg)" 9 "also in a copy of another name"
 # The mean ends at 4, with half an interval of 2.48.
 run plot band "$one" "$two" "$three" reward band.svg
 is "$status $(curves band.svg) $(grep -c '> *7<' band.svg) $(grep -c '> *8<' band.svg)" "0 2 1 0" "a band reaches as far as the interval"
@@ -33,6 +36,9 @@ run plot tradeoff $live
 like "$status $out" '^0 ' "a running job is read"
 like "$out" 'A.*\*' "and its reward plotted against its distance"
 like "$(plot column $live round)" '\*' "the first column goes by its name"
+like "$(plot column live/finetune/runs/base/run.h5 $live 2> /dev/null)" 'metrics/reward_mean' "the base model's log, which has no rounds, does not decide the table"
+like "$(plot band live/finetune/runs/base/run.h5 $live evaluation/reward_mean 2>&1)" 'warning: .*differ' "a mean over different settings gets a warning"
+unlike "$(plot band $live $live 2>&1)" differ "and one over the same setting does not"
 kill -KILL $job
 wait $job 2> /dev/null
 done_testing
