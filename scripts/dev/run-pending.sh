@@ -38,7 +38,7 @@ keep() { # keep FOLDER
     mkdir -p "$aside/samples"
     "$orw" export --provenance "$file" > "$aside/provenance.tsv"
     "$orw" export "$file" evaluation > "$aside/evaluation.tsv"
-    [[ $1 != *-seed* ]] || "$orw" export "$file" metrics | rewards_by_block > "$aside/rewards.tsv"
+    [[ $1 != *-seed* ]] || "$orw" export "$file" metrics | tee "$aside/metrics.tsv" | rewards_by_block > "$aside/rewards.tsv"
     [ ! -d "$from/others/$1" ] || "$orw" export "$from/others/$1/run.h5" evaluation > "$aside/others.tsv"
     "$orw" grid "$from/runs/$1/samples/final.h5" "$aside/samples/sheet.png" --count $((grid * grid)) --columns "$grid" --scale 1 > /dev/null
     mv -T "$aside" "$to/runs/$1"

@@ -20,7 +20,7 @@ END
     run "$ORW_ROOT/analysis/steps.pl" judge --out out
 }
 verdict() { awk -F '\t' -v claim="$1" 'index($1, claim) == 1 { print $5 ($6 == "-" ? "" : ": " $6) }' out/verdicts.tsv; }
-collapsed='dino_variety:0.77:0.05 dino_class_variety:0.6:0.05 pairwise_variance:0.24:0.01'
+collapsed='dino_variety:0.77:0.26 dino_class_variety:0.6:0.26 pairwise_variance:0.24:0.01'
 
 judge "$collapsed" ''
 is "$status $err" "0 " "every check is judged"

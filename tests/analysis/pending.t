@@ -28,6 +28,7 @@ is "$status $(runs_in pending)" "0 base orw-alpha0-seed2" "a finished run is kep
 GRID=2 go_on second pending
 is "$status $(runs_in second)" "0 base orw-alpha0-seed1 orw-alpha0-seed3" "another machine makes only the missing runs"
 is "$(grep -vc '^#' pending/long/runs/orw-alpha0-seed3/rewards.tsv)" 3 "a kept run has the reward of each round"
+is "$(cat pending/long/runs/orw-alpha0-seed3/metrics.tsv)" "$("$ORW" export second/long/runs/orw-alpha0-seed3/run.h5 metrics)" "and its other metrics"
 digits_in() { perl -0777 -ne 'print join "x", map { int $_ / 28 } unpack "x16 N N"' "pending/long/runs/orw-alpha0-$1/samples/sheet.png"; }
 is "$(digits_in seed2) $(digits_in seed3)" "6x6 2x2" "and as many samples as GRID asks for"
 
