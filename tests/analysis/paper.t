@@ -27,6 +27,8 @@ is "$(points target_image/figure-2.2)" "0 0.5 1000 0.9" "but offline from the ev
 is "$(points target_image/figure-2.paper1 | sed 's/.* 800/800/')" "800 0.6517 1000 0.6974" "the paper's values stand at their own updates, as far as ours go"
 like "$(cat out/figures/target_image/figure-2.about)" '^caption.*smoothed' "and are said to be smoothed"
 like "$(points steering/figure-11-1.1)|$(points steering/figure-11-1.paper2)" ' 3 0.8 12 0.8|0 0.4325 .* 999 0.9097$' "12 rounds stand beside all of the paper's steps"
+like "$(cat out/figures/steering/figure-11.about)" 'distance[^.]* from evaluations only' "a panel without values by round says so"
+is "$(grep -c 'with lines' "$data/steering/figure-11-2-panel.gp")" 2 "and has no line through rounds that were not measured, so only the paper's two"
 is "$(grep -c 'round, log scale' out/figures/steering/figure-11.svg)" 2 "on an axis that declares its scale"
 is "$(colour steering/figure-11 'α = 0') $(colour steering/figure-11 'paper: α = 1')" \
     "$(colour target_image/figure-2 'α = 0') $(colour target_image/figure-2 'paper: offline')" "a colour means the same in two figures"

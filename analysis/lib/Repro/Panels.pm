@@ -71,14 +71,15 @@ sub mean_curve {
     my %at;
     push @{ $at{ $_->[0] } }, $_->[1] for map { points_of($runs[$_], $quantity, $along, $rounds[$_]) } 0 .. $#runs;
     my @rows = map { my $found = interval(@{ $at{$_} }); [ $_, @$found{qw(mean n low high)}, $found->{half} // 0 ] } sort { $a <=> $b } keys %at;
-    return stored($data, $file, [ $along, qw(mean n low high half) ], \@rows, dy => 6, interval => 'band', marks => 'some',
+    my $is_sparse = $by_round && !@rounds && @rows < 4 && $runs[0]{rows}[-1]{round} > $#rows; # a line would invent the rounds between
+    return stored($data, $file, [ $along, qw(mean n low high half) ], \@rows, dy => 6, interval => $is_sparse ? 'bars' : 'band', marks => 'some', no_line => $is_sparse,
         block => @rounds ? ($rounds[0][1] // [1])->[0] : 0);
 }
 
-# Where the points of these curves come from, if some follow the training rewards.
+# Where the points of these curves of a quantity come from.
 sub source_words {
-    my @series = @_;
-    my $block = max(map { $_->{block} } @series);
+    my ($words, @series) = @_;
+    my $block = max(map { $_->{block} } @series) or return "Our values of “$words” come from evaluations only.";
     my @evaluated = map { $_->{label} } grep { !$_->{block} } @series;
     return "Our reward curves show every round's training samples" . ($block > 1 ? ", averaged over $block rounds," : '') . ' and end with the last evaluation.'
         . (@evaluated ? ' Evaluations are shown for ' . join(' and ', map { "“$_”" } @evaluated) . '.' : '');
@@ -126,6 +127,8 @@ sub paper_words {
         . ($curve->{end} > $curve->{rows}[-1][0] ? ' They go on to step ' . grouped($curve->{end}) . '.' : '');
 }
 
+sub text_words { my ($setting) = @_; return map { "Our text is “$_”." } $setting->{first}{config}{'reward.text'} || () }
+
 # A quantity against the update, or against a second one such as the round: a line per setting that makes updates.
 sub curves {
     my ($results, $data, $row, $name, @all) = @_;
@@ -136,10 +139,10 @@ sub curves {
     my @paper = paper_series($results, $data, $row, $name, $quantity, map { $row->{selector_of}{ $settings[$_] } || "control $_" => $ours[$_] } 0 .. $#settings);
     my ($reach, $paper_reach) = map { max(0, map { $_->{rows}[-1][0] // 0 } @$_) } \@ours, \@paper;
     my $base = interval(values_of('base', $quantity, $settings[0]))->{mean};
-    return { method => join(' ', over_seeds(@settings), (grep { $_->{block} } @ours) ? source_words(@ours) : (),
-            paper_words(@paper)),
+    my $y = axis($results, $quantity, $settings[0]);
+    return { method => join(' ', @paper ? text_words($settings[0]) : (), over_seeds(@settings), $row->{kind} eq 'rounds' ? source_words($y->{label}, @ours) : (), paper_words(@paper)),
         plot => { x => { label => $along, least => '', most => '', whole => 1, knee => $paper_reach > 2 * $reach ? 1 : undef },
-            y => axis($results, $quantity, $settings[0]), series => [ base_level($base || undef, $settings[0]), @ours, @paper ] } };
+            y => $y, series => [ base_level($base || undef, $settings[0]), @ours, @paper ] } };
 }
 
 # A value against alpha, over the settings of one group. Their controls get no line, since they may skip most alphas.
@@ -173,6 +176,12 @@ sub plot_of_pair {
     return { x => $x, y => $y, series => \@series };
 }
 
+# The point at which a series begins.
+sub base_mark {
+    my ($data, $name, $columns, $setting, $series) = @_;
+    return stored($data, "$name.base.dat", $columns, [ [ @{ $series->{rows}[0] }[ 0, 1 ] ] ], label => base_label($setting), meaning => 'base', no_line => 1, marks => 'end');
+}
+
 # The first quantity against the second, a line per run.
 sub pairs {
     my ($results, $data, $row, $name, @settings) = @_;
@@ -186,6 +195,7 @@ sub pairs {
                 thin => keys %{ $settings[$s]{by_seed} } > 1 ? 0.6 : undef);
         }
     }
+    push @series, base_mark($data, $name, [ $x, $y ], $settings[0], $series[0]);
     return { method => 'Each run has a line, with a large mark at its end.', plot => plot_of_pair($results, $row, $settings[0], @series) };
 }
 
@@ -228,7 +238,7 @@ sub tradeoff {
             [ [ $point->('base', $sweeps[$_][0]), undef ], map { [ $point->('end', $_), $_->{alpha} ] } @{ $sweeps[$_] } ],
             label => $labels[$_], meaning => meaning_of($sweeps[$_][0]{first}, 1), dx => 3, dy => 4, interval => 'bars', marks => 'all')
     } 0 .. $#sweeps;
-    push @series, stored($data, "$name.base.dat", [ $x, $y ], [ [ @{ $series[0]{rows}[0] }[ 0, 1 ] ] ], label => 'base model', meaning => 'base', no_line => 1, marks => 'end');
+    push @series, base_mark($data, $name, [ $x, $y ], $settings[0], $series[0]);
     my @alphas = uniq map { join ', ', map { $_->{alpha} } @$_ } grep { @$_ > 1 } @sweeps;
     return { method => over_seeds(@settings) . ' Lines begin at the base model.' . (@alphas ? ' Those with several marks lead through α = ' . join(' or through ', @alphas) . '.' : ''),
         plot => plot_of_pair($results, $row, $settings[0], @series) };
