@@ -2,6 +2,7 @@
 """What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. Each case takes about 45 core-minutes.
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
+The case `random` is the control of `jpeg_size`, whose weights go to random samples.
 It needs NumPy, the models ddpm-cifar10, dinov2-small and siglip-base, and CIFAR-10. `pipeline_gain` needs diffusers too.
 
   minutes          CPU time of `orw tune`
@@ -25,7 +26,8 @@ import numpy as np
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
-REWARDS = {"jpeg_size": "jpeg_size", **{name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("random", "blue", "green", "layout", "contrast")}}
+REWARDS = {"jpeg_size": "jpeg_size", "random": "jpeg_size"}
+REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "contrast")}
 SUBJECTS = ["horse", "dog", "ship", "truck"]
 JUDGED = ["sure", "variety", "class_variety", "share"]
 COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted", "images") for when in ("_before", "")), "gain", "pipeline_gain"]
@@ -69,7 +71,8 @@ def tune(run: Path, case: str, seed: int) -> float:
     """The time is known only for a run that is made here from its start."""
     fresh, began = not run.exists(), sum(os.times()[2:4])
     if not (run / "pipeline").exists():
-        orw("tune", BASE, *([REWARDS[case]] if case in REWARDS else ["--text", f"a photo of a {case}"]), "--seed", seed, "--jobs", 1, "--out", run)
+        reward = [REWARDS[case]] if case in REWARDS else ["--text", f"a photo of a {case}"]
+        orw("tune", BASE, *reward, *(["--set", "weight.tau=0"] if case == "random" else []), "--seed", seed, "--jobs", 1, "--out", run)
     return (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
 
 

@@ -1,14 +1,8 @@
 """Rewards for measure.py. The defaults of `orw tune` were chosen on `blue`, on small files and on a horse."""
 from __future__ import annotations
 
-import zlib
-
 import numpy as np
 from numpy.typing import NDArray
-
-
-def random(images: NDArray[np.float32]) -> NDArray[np.float32]:
-    return np.array([np.random.default_rng(zlib.crc32(image.tobytes())).normal() for image in images], np.float32)
 
 
 def blue(images: NDArray[np.float32]) -> NDArray[np.float32]:
