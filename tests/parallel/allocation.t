@@ -109,7 +109,7 @@ is "$status $(noted SLURM_STEP_ID PMIX_RANK SLURM_JOB_ID MPI_LOCALRANKID) $(grep
 
 # ---- jobs that are submitted from here; tests/jobs/submit.t has the rest
 
-outer() { env $job "$@" "$orw" info --job-variables | grep -v ^SLURM_ | xargs; }
+outer() { env -u TMPDIR $job "$@" "$orw" info --job-variables | grep -v ^SLURM_ | xargs; }
 is "$(outer TMPDIR=/tmp/job.7/a) $(outer TMPDIR=/tmp/job.77)$(outer TMPDIR=/tmp/job.17)" "TMPDIR " "a folder that ends with the job is not handed on"
 is "$(outer CUDA_VISIBLE_DEVICES=1)" "" "GPUs that the user has chosen are"
 done_testing

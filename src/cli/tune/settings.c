@@ -190,6 +190,11 @@ static orw_status set_options(const tune_request *request, tune_settings *settin
     return orw_dictionary_set(keys, "checkpoint.keep", "true");
 }
 
+/* A key cannot just be removed, since the plan would still find it in the file of defaults. */
+static orw_status replace_key(orw_dictionary *keys, const char *key, const char *value) {
+    return orw_dictionary_get(keys, key) ? orw_dictionary_set(keys, key, "%s", value) : ORW_OK;
+}
+
 /* The defaults' few steps for training samples suit only their own solver and loss, and so do their limits. */
 static orw_status set_keys(const tune_request *request, tune_settings *settings) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
@@ -199,9 +204,9 @@ static orw_status set_keys(const tune_request *request, tune_settings *settings)
     if (orw_dictionary_get(given, "solver.kind") || orw_dictionary_get(given, "solver.steps") ||
         (variate && atof(variate) < 1))
         ORW_CALL(orw_dictionary_set(settings->keys, "finetune.solver_steps", "0"));
-    if (variate && atof(variate) == 0) orw_dictionary_remove(settings->keys, "weight.control_limit");
+    if (variate && atof(variate) == 0) ORW_CALL(replace_key(settings->keys, "weight.control_limit", "none"));
     if (orw_dictionary_get(given, "finetune.final_share"))
-        orw_dictionary_remove(settings->keys, "finetune.decay_rounds");
+        ORW_CALL(replace_key(settings->keys, "finetune.decay_rounds", "0"));
     return orw_dictionary_add(settings->keys, given);
 }
 
