@@ -14,6 +14,7 @@
 #   --to DIR         in place of results/published
 #
 # Verdicts are computed from the tables as they are published, so that ./reproduce.sh verify can compute them again. BUILD: the programs.
+# Install optipng and pngquant, without which the figures are up to three times as large.
 set -euo pipefail
 export LC_ALL=C
 unset CDPATH
