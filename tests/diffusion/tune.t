@@ -42,6 +42,12 @@ run tune --out plain --prepare --set weight.control_variate=0 --set finetune.fin
 is "$status $(grep -cE 'control_limit = none|decay_rounds = 0' plain/tune.conf)" "0 2" "but not beside the user's own loss and decay"
 run tune --out solver --prepare --set solver.kind=euler
 like "$(variate solver)" ' 0$' "a solver of the user's keeps its steps"
+if [ -d "$ORW_ROOT/data/models/siglip-base" ]; then
+    score() { "$orw" tune ./model --text "a photo of an animal" --prepare "$@" > log 2>&1 && sed -n 's/^clip.score = //p; s/^clip.against.*/rivals/p' "$2/tune.conf" | xargs; }
+    is "$(score --out text), $(score --out cosine --set clip.score=cosine)" "contrast rivals, cosine" "a text has rivals, unless the user chooses its score"
+else
+    skip "siglip-base has not been fetched"
+fi
 mkdir earlier
 head -n 1 o/tune.conf > earlier/tune.conf
 run tune --out earlier --prepare

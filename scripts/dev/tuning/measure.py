@@ -6,7 +6,7 @@ The case `random` is the control of `jpeg_size`, whose weights go to random samp
 It needs NumPy, the models ddpm-cifar10, dinov2-small and siglip-base, and CIFAR-10. `pipeline_gain` needs diffusers too.
 
   minutes          CPU time of `orw tune`
-  wins             the chance that a tuned sample has a higher reward than a base sample
+  wins             the chance that a tuned sample has a higher reward than a base sample; a text's reward is here SigLIP's cosine
   variance         of the pixels, over the base model's
   sure .. share    as `orw judge` prints them; with a text, class_variety and share are of its subject
   tilted, images   the distance to real images that score alike, and their effective number, as `orw distance` prints them
@@ -28,10 +28,10 @@ ROOT = HERE.parents[2]
 ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
 REWARDS = {"jpeg_size": "jpeg_size", "random": "jpeg_size"}
 REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "contrast")}
-SUBJECTS = ["horse", "dog", "ship", "truck"]
+SUBJECTS = ["horse", "dog", "ship", "truck", "cat", "deer"]
 JUDGED = ["sure", "variety", "class_variety", "share"]
 COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted", "images") for when in ("_before", "")), "gain", "pipeline_gain"]
-NOISE = 90005
+NOISE = 90006
 
 
 def orw(*words: object) -> list[list[str]]:
@@ -100,7 +100,7 @@ def main() -> None:
     parser.add_argument("out", type=Path, metavar="OUT", help="gets the runs and their samples")
     parser.add_argument("table", type=Path, metavar="TABLE")
     parser.add_argument("cases", nargs="+", choices=[*REWARDS, *SUBJECTS])
-    parser.add_argument("--seeds", nargs="+", type=int, default=[4002, 4003, 4004], help="the defaults were chosen on 101 and 4001")
+    parser.add_argument("--seeds", nargs="+", type=int, default=[4003, 4004, 4005], help="the defaults were chosen on 101, 4001 and 4002")
     parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)

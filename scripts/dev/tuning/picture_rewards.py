@@ -1,4 +1,4 @@
-"""Rewards for measure.py. The defaults of `orw tune` were chosen on `blue`, on small files and on a horse."""
+"""Rewards for measure.py. The defaults of `orw tune` were chosen on `blue`, `layout`, small files, and a horse, a dog and a ship."""
 from __future__ import annotations
 
 import numpy as np

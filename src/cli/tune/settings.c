@@ -42,7 +42,7 @@ static bool has_earlier_defaults(const char *out) {
 
 /* ---------------------------------------------------------------- the source ------------------------------------ */
 
-/* Is the reward SigLIP's cosine alone, whose scale is known? */
+/* Is the reward the text alone, with the score whose scale the defaults know? */
 static bool is_plain_text(const tune_request *request) {
     for (int i = 0; i < request->set.count; i++)
         if (strncmp(request->set.texts[i], "clip.", 5) == 0 || strncmp(request->set.texts[i], "reward=", 7) == 0)
