@@ -1,4 +1,4 @@
-"""Rewards for measure.py. The defaults of `orw tune` were chosen on `blue`, `layout`, small files, and a horse, a dog and a ship."""
+"""Rewards for measure.py. The defaults of `orw tune` were tuned on `blue`, `layout`, small files, a horse, a dog and a ship."""
 from __future__ import annotations
 
 import numpy as np
