@@ -143,6 +143,10 @@ const orw_option orw_finetune_options[] = {
      "solver steps for the training samples; evaluations keep solver.steps. Fewer steps need the control variate, "
      "without which their error is learnt. 0: solver.steps",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.projection", ORW_REAL, "", "0", 0, 1, NULL,
+     "share of the target's component along the predicted image that is removed, against oversaturation; methods that "
+     "train on the steps of rollouts ignore it. 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.decay_rounds", ORW_INT, "rounds", "0", 0, 1e9, NULL,
      "in a longer run, the cosine decay ends after this many rounds, and the learning rate then falls as 1 / step, so "
      "more rounds do not change the earlier ones. 0: it ends with the run",

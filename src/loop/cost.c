@@ -201,8 +201,9 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const double updates = orw_keeps_best(method) ? 0 : rounds * orw_config_int(config, "finetune.updates_per_round");
     const bool clips =
         orw_method_is_weighted_flow(method) && method->limit == ORW_LIMIT_CLIP && method->control_variate > 0;
-    const int fixed =
-        (method->alpha > 0 || clips) + (method->control_variate > 0 || !orw_method_is_weighted_flow(method));
+    const bool needs_old = method->control_variate > 0 || !orw_method_is_weighted_flow(method) ||
+                           orw_asks_for(config, "finetune.projection");
+    const int fixed = (method->alpha > 0 || clips) + needs_old;
     const bool local = method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0;
     units each = {0};
     orw_sampler sampler;

@@ -112,6 +112,7 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
         .gradient = gradient,
         .time = &state->time,
         .most_gain = orw_config_real(setup->place->config, "finetune.gain"),
+        .projection = orw_number_of(setup->place->config, "finetune.projection"),
         .point = setup->method->point,
         .groups = batch->groups,
         .group = setup->method->group,

@@ -168,12 +168,6 @@ orw_tensor *orw_terms_v(orw_terms *terms) {
     return terms->v_tensor;
 }
 
-orw_tensor *orw_terms_u(orw_terms *terms) {
-    const orw_tensor *v = orw_terms_v(terms);
-    if (!terms->u_tensor && v) terms->u_tensor = orw_tape_view(terms->tape, terms->u, NULL, v->rank, v->shape);
-    return terms->u_tensor;
-}
-
 /* A fixed policy's velocity: computed on the side, copied onto the tape as a constant. */
 static orw_tensor *constant_velocity(orw_terms *terms, float *values) {
     orw_tape_begin(terms->side, false);
@@ -194,16 +188,49 @@ orw_tensor *orw_terms_v_ref(orw_terms *terms) {
     return terms->v_ref_tensor;
 }
 
-/* b as the weights near each point tell it, from the images that v_old sees there. */
-static bool tell_apart(orw_terms *terms, float *b) {
+/* The x1 that v_old expects at each point. */
+static float *predicted_images(orw_terms *terms) {
     const size_t D = terms->D;
     const orw_tensor *v = orw_terms_v_old(terms);
     float *image = orw_tape_scratch(terms->tape, (size_t)terms->count * D * sizeof *image);
-    if (!v || !image) return false;
+    if (!v || !image) return NULL;
     for (size_t i = 0; i < (size_t)terms->count; i++) {
         const float left = (1 - terms->t[i]) / (terms->damping ? terms->damping[i] : 1);
         for (size_t k = i * D; k < (i + 1) * D; k++) image[k] = terms->xt[k] + left * v->data[k];
     }
+    return image;
+}
+
+/* The component of u - v_old along the predicted image only scales that image, and so changes its contrast. */
+static bool project(orw_terms *terms) {
+    const size_t D = terms->D;
+    const float *image = predicted_images(terms);
+    if (!image) return false;
+    const float *old = orw_terms_v_old(terms)->data;
+    for (size_t from = 0; from < (size_t)terms->count * D; from += D) {
+        double along = 0, norm = 0;
+        for (size_t k = from; k < from + D; k++) {
+            along += (double)image[k] * (double)(terms->u[k] - old[k]);
+            norm += (double)image[k] * (double)image[k];
+        }
+        const float removed = norm > 0 ? (float)(terms->projection * along / norm) : 0;
+        for (size_t k = from; k < from + D; k++) terms->u[k] -= removed * image[k];
+    }
+    return true;
+}
+
+orw_tensor *orw_terms_u(orw_terms *terms) {
+    const orw_tensor *v = orw_terms_v(terms);
+    if (terms->u_tensor || !v) return terms->u_tensor;
+    const bool on_path = !terms->gain;
+    if (on_path && terms->projection > 0 && !project(terms)) return NULL;
+    return terms->u_tensor = orw_tape_view(terms->tape, terms->u, NULL, v->rank, v->shape);
+}
+
+/* b as the weights near each point tell it, from the images that v_old sees there. */
+static bool tell_apart(orw_terms *terms, float *b) {
+    float *image = predicted_images(terms);
+    if (!image) return false;
     const orw_seen seen = {
         {terms->count, terms->first, image, terms->conditions}, terms->t, terms->weight, terms->present};
     const orw_status status =

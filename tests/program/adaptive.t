@@ -24,6 +24,8 @@ is "$(column variate tau orw-tau0), $(column variate effective_sample_size orw-t
 run test "$(column variate gradient_norm orw-tau0)" != "$(column variate gradient_norm)"
 is "$status" 0 "on other samples than the best"
 is "$(column variate evaluations | cut -d ' ' -f 1) $(column whole evaluations | cut -d ' ' -f 1)" "120 40" "training samples take their own steps"
+run tune --out projected --set finetune.projection=0.5
+is "$status $(test "$(policy projected)" != "$(policy whole)" && echo other)" "0 other" "finetune.projection reaches the loss"
 
 run tune --out scaled --set 'reward=1024*brightness'
 is "$(policy scaled)" "$(policy whole)" "the reward's scale changes no bit"

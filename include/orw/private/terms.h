@@ -28,8 +28,9 @@ struct orw_terms {
     const int *conditions;
     double guidance; /* of the samples, and so of v, v_old and v_ref */
     const orw_time_law *time;
-    double most_gain; /* finetune.gain; 0: t has no weight */
-    float *damping;   /* [count], of a diffusion model: all four velocities are times this; else NULL */
+    double most_gain;  /* finetune.gain; 0: t has no weight */
+    double projection; /* finetune.projection */
+    float *damping;    /* [count], of a diffusion model: all four velocities are times this; else NULL */
     orw_point point;
     int groups, group;             /* how samples of one prompt are compared (orw_leader); group 0: not */
     const orw_rollout *rollout;    /* of these samples; NULL: none is kept */

@@ -204,7 +204,10 @@ static orw_status set_keys(const tune_request *request, tune_settings *settings)
     if (orw_dictionary_get(given, "solver.kind") || orw_dictionary_get(given, "solver.steps") ||
         (variate && atof(variate) < 1))
         ORW_CALL(orw_dictionary_set(settings->keys, "finetune.solver_steps", "0"));
-    if (variate && atof(variate) == 0) ORW_CALL(replace_key(settings->keys, "weight.control_limit", "none"));
+    if (variate && atof(variate) == 0) {
+        ORW_CALL(replace_key(settings->keys, "weight.control_limit", "none"));
+        ORW_CALL(replace_key(settings->keys, "finetune.projection", "0"));
+    }
     if (orw_dictionary_get(given, "finetune.final_share"))
         ORW_CALL(replace_key(settings->keys, "finetune.decay_rounds", "0"));
     return orw_dictionary_add(settings->keys, given);
