@@ -39,7 +39,7 @@ variate() { sed -n 's/^\(weight.control_variate\|finetune.solver_steps\) = //p' 
 like "$(variate o)" '^1\.[0-9]* [1-9]$' "a new folder has few steps and the control variate"
 like "$(grep -E 'control_limit|decay_rounds' o/tune.conf | sort | xargs)" 'decay_rounds = [1-9].*control_limit = clip$' "and what keeps a long run stable"
 run tune --out plain --prepare --set weight.control_variate=0 --set finetune.final_share=1
-is "$status $(grep -cE 'control_limit = none|decay_rounds = 0' plain/tune.conf)" "0 2" "but not beside the user's own loss and decay"
+is "$status $(grep -cE 'control_limit = none|decay_rounds = 0|projection = 0$' plain/tune.conf)" "0 3" "but not beside the user's own loss and decay"
 run tune --out solver --prepare --set solver.kind=euler
 like "$(variate solver)" ' 0$' "a solver of the user's keeps its steps"
 if [ -d "$ORW_ROOT/data/models/siglip-base" ]; then

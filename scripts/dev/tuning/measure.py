@@ -27,8 +27,8 @@ HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
 REWARDS = {"jpeg_size": "jpeg_size", "random": "jpeg_size"}
-REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "contrast")}
-SUBJECTS = ["horse", "dog", "ship", "truck", "cat", "deer"]
+REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "centre", "contrast")}
+SUBJECTS = {name: f"a photo of a {name}" for name in ("horse", "dog", "ship", "truck", "cat", "deer")} | {"airplane": "a photo of an airplane"}
 JUDGED = ["sure", "variety", "class_variety", "share"]
 COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted", "images") for when in ("_before", "")), "gain", "pipeline_gain"]
 NOISE = 90006
@@ -57,13 +57,14 @@ def draw_in_diffusers(folder: Path, path: Path, count: int) -> Path:
         diffusers, torch = importlib.import_module("diffusers"), importlib.import_module("torch")
         pipeline = diffusers.DiffusionPipeline.from_pretrained(folder)
         pipeline.scheduler = diffusers.DPMSolverMultistepScheduler.from_config(pipeline.scheduler.config)
+        pipeline.set_progress_bar_config(disable=True)
         images = pipeline(batch_size=count, num_inference_steps=20, generator=torch.manual_seed(NOISE)).images
         np.save(path, np.stack(images))
     return path
 
 
 def scores(path: Path, case: str) -> list[float]:
-    reward = [REWARDS[case]] if case in REWARDS else ["clip", "--set", f"reward.text=a photo of a {case}"]
+    reward = [REWARDS[case]] if case in REWARDS else ["clip", "--set", f"reward.text={SUBJECTS[case]}"]
     return [float(row[1]) for row in orw("score", "--dataset", f"npy:{path}", "--reward", *reward) if not row[0].startswith("#")]
 
 
@@ -71,7 +72,7 @@ def tune(run: Path, case: str, seed: int) -> float:
     """The time is known only for a run that is made here from its start."""
     fresh, began = not run.exists(), sum(os.times()[2:4])
     if not (run / "pipeline").exists():
-        reward = [REWARDS[case]] if case in REWARDS else ["--text", f"a photo of a {case}"]
+        reward = [REWARDS[case]] if case in REWARDS else ["--text", SUBJECTS[case]]
         orw("tune", BASE, *reward, *(["--set", "weight.tau=0"] if case == "random" else []), "--seed", seed, "--jobs", 1, "--out", run)
     return (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
 
@@ -100,7 +101,7 @@ def main() -> None:
     parser.add_argument("out", type=Path, metavar="OUT", help="gets the runs and their samples")
     parser.add_argument("table", type=Path, metavar="TABLE")
     parser.add_argument("cases", nargs="+", choices=[*REWARDS, *SUBJECTS])
-    parser.add_argument("--seeds", nargs="+", type=int, default=[4003, 4004, 4005], help="the defaults were chosen on 101, 4001 and 4002")
+    parser.add_argument("--seeds", nargs="+", type=int, default=[4004, 4005, 4006], help="the defaults were chosen on 101 and 4001 to 4003")
     parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)

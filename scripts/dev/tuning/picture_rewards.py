@@ -1,4 +1,4 @@
-"""Rewards for measure.py. The defaults of `orw tune` were tuned on `blue`, `layout`, small files, a horse, a dog and a ship."""
+"""Rewards for measure.py. The defaults of `orw tune` were tuned on `blue`, `layout`, `contrast`, small files, a horse, a dog, a ship and a truck."""
 from __future__ import annotations
 
 import numpy as np
@@ -17,6 +17,12 @@ def layout(images: NDArray[np.float32]) -> NDArray[np.float32]:
     """The left half is brighter than the right."""
     left, right = np.array_split(images, 2, axis=2)
     return np.asarray(left.mean(axis=(1, 2, 3)) - right.mean(axis=(1, 2, 3)), np.float32)
+
+
+def centre(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    """The centre is brighter than the whole picture."""
+    rows, columns = (slice(size // 4, size - size // 4) for size in images.shape[1:3])
+    return np.asarray(images[:, rows, columns].mean(axis=(1, 2, 3)) - images.mean(axis=(1, 2, 3)), np.float32)
 
 
 def contrast(images: NDArray[np.float32]) -> NDArray[np.float32]:
