@@ -11,13 +11,13 @@ variate = "compression-quality/orw-"
 truck = "steering/orw-alpha"
 control = "orw-tau0-alpha0-seed*"
 array heading[4] = ["reward: the logit of an even digit", "reward: a small JPEG file", "reward: SigLIP's score of “an image of a truck”", \
-                    "beyond the paper: a small JPEG file, with our control variate (α = 0.3)"]
+                    "beyond the paper: a small JPEG file, with our control variate"]
 array sheet[16] = ["target_image/base", logit."0.8-seed*", logit."0-seed*", "target_image/".control, \
                   "compression/base", small."alpha0.5-seed*", small."alpha0-seed*", "compression/".control, \
                   "steering/base", truck."0.4-seed*", truck."0-seed*", "steering/".control, \
-                  "compression/base", small."alpha0.3-seed*", variate."alpha0.3-seed*", variate."tau0-alpha0.3-seed*"]
+                  "compression/base", small."alpha0.3-seed*", variate."alpha0.25-seed*", variate."tau0-alpha0.25-seed*"]
 array caption[16] = ["base model", "α = 0.8", "α = 0", "α = 0, no reward", "base model", "α = 0.5", "α = 0", "α = 0, no reward", \
-                    "base model", "α = 0.4", "α = 0", "α = 0, no reward", "base model", "the paper's loss", "control variate", "the same, random reward"]
+                    "base model", "α = 0.4", "α = 0", "α = 0, no reward", "base model", "the paper's loss, α = 0.3", "control variate, α = 0.25", "the same, random reward"]
 set multiplot
 do for [i = 1:16] {
     left = 10 + 250 * ((i - 1) % 4)
