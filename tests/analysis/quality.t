@@ -10,8 +10,8 @@ judge() { # judge COLUMNS_WITH_THE_REWARD COLUMNS_WITHOUT_ANY
     "$ORW_ROOT/tests/analysis/world.pl" out compression-quality 5 << END
 * weight.control_variate=1.3 weight.target_ess=0.35 weight.tau=1 pairwise_variance:0.24:0.22 blank_share:0:0.01
 * reward_mean:-1.27:-1.27 bytes_mean:1270:1270:0 dino_sure:0.5:0.55:0 dino_variety:0.77:0.77
-variate orw 0.3 reward_mean:-1.27:-1.05 bytes_mean:1270:1050:0 $1
-random orw 0.3 weight.tau=0
+variate orw 0.25 reward_mean:-1.27:-1.05 bytes_mean:1270:1050:0 $1
+random orw 0.25 weight.tau=0
 END
     "$ORW_ROOT/tests/analysis/world.pl" out compression-negative 5 << END
 * weight.control_variate=2 weight.tau=0 pairwise_variance:0.24:0.22 reward_mean:-1.27:-1.27 bytes_mean:1270:1270:0
@@ -38,7 +38,7 @@ own='control variate b = 1.3|offline, no reward, control variate b = 2|'
 is "$status $(legend)" "0 ${own}random reward, control variate b = 1.3|base model|" "without compression, the figure has the other runs"
 "$ORW_ROOT/tests/analysis/world.pl" out compression 7 << END
 * weight.control_variate=0 weight.tau=10 reward_mean:-1.27:-1 bytes_mean:1270:1000:0 dino_variety:0.77:0.6
-orw orw 0.3 dino_sure:0.5:0.27:0
+orw orw 0.25 dino_sure:0.5:0.27:0
 orw orw 1 dino_sure:0.5:0.44:0
 cool orw 1 dino_sure:0.5:0.3:0 weight.tau=0
 best best_of_n 0 dino_sure:0.5:0.52:0
