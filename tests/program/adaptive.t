@@ -26,6 +26,10 @@ is "$status" 0 "on other samples than the best"
 is "$(column variate evaluations | cut -d ' ' -f 1) $(column whole evaluations | cut -d ' ' -f 1)" "120 40" "training samples take their own steps"
 run tune --out projected --set finetune.projection=0.5
 is "$status $(test "$(policy projected)" != "$(policy whole)" && echo other)" "0 other" "finetune.projection reaches the loss"
+launcher="$ORW_MPIRUN -n 2"
+run tune --out projected-by-two --set finetune.projection=0.5
+launcher=''
+is "$(policy projected-by-two)" "$(policy projected)" "with the same bits on two ranks"
 
 run tune --out scaled --set 'reward=1024*brightness'
 is "$(policy scaled)" "$(policy whole)" "the reward's scale changes no bit"
