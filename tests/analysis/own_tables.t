@@ -37,7 +37,7 @@ is "$(bash -c '. "$ORW_ROOT/scripts/published.sh" && measured_tables tables/figu
 
 figure() { printf 'name,kind,quantity,runs,value\n%s\n' "$1" > $figures && steps draw --only mine/x; }
 figure 'x,frontier,update reward_mean'
-is "$(tail -q -n +2 out/figures/data/mine/x*.dat | cut -f 1,2 | xargs)" "0 0 1 100 0.25 100" "a frontier has the path of α = 0, and the end of α = 1"
+is "$(tail -q -n +2 out/figures/data/mine/x*.dat | cut -f 1,2 | xargs)" "0 0 1 100 0.25 100 0 0" "a frontier has the path of α = 0, the end of α = 1, and the base model"
 exists out/figures/mine/x.svg "and is drawn"
 like "$(figure x,curves,reward_maen)" "not drawn: x: .*'reward_maen'" "a misspelt quantity is named"
 like "$(figure x,curves,reward_mean,b)" "not drawn: x: .* b$" "so are missing runs"

@@ -11,6 +11,7 @@ use Repro::Plot qw(axes_of line_of mark_of plot_commands quoted);
 our @EXPORT_OK = qw(page_script panel_script);
 
 use constant { WIDTH => 7, COLUMN => 3.5, LINE => 0.145, SAMPLE => 0.36, INDENT => 0.3 }; # a journal's page and column, a line of text, parts of a legend
+use constant LEGEND => WIDTH - INDENT + 0.15; # its last entry needs no gap
 
 # An estimate for DejaVu Sans, which has narrow, ordinary and wide letters.
 sub text_width {
@@ -85,25 +86,27 @@ sub rows_of_legend {
     my @legend = @_;
     my (@rows, $free);
     for my $style (@legend) {
-        push @rows, [] and $free = WIDTH - INDENT + 0.15 if !@rows || entry_width($style) > $free;
+        push @rows, [] and $free = LEGEND if !@rows || entry_width($style) > $free;
         push @{ $rows[-1] }, $style;
         $free -= entry_width($style);
     }
     return @rows;
 }
 
-# In rows below the plots. The paper's entries have one of their own, unless that takes a row more.
+# In rows below the plots, and in columns if these fit. The paper's entries have a row of their own, unless that takes a row more.
 sub legend_below {
     my ($top, @legend) = @_;
     my @rows = rows_of_legend(@legend);
     my @apart = (rows_of_legend(grep { !$_->{of_paper} } @legend), rows_of_legend(grep { $_->{of_paper} } @legend));
     @rows = @apart if @apart == @rows;
+    my @columns = map { my $c = $_; max(map { $_->[$c] ? entry_width($_->[$c]) : 0 } @rows) } 0 .. max(-1, map { $#$_ } @rows);
+    @columns = () if sum(0, @columns) > LEGEND;
     my @commands;
     for my $r (0 .. $#rows) {
         my $x = INDENT;
-        for my $style (@{ $rows[$r] }) {
-            push @commands, entry($style, $x, $top + 0.1 + 0.16 * $r);
-            $x += entry_width($style);
+        for my $c (0 .. $#{ $rows[$r] }) {
+            push @commands, entry($rows[$r][$c], $x, $top + 0.1 + 0.16 * $r);
+            $x += $columns[$c] // entry_width($rows[$r][$c]);
         }
     }
     return ($top + 0.1 + 0.16 * @rows, @commands);
@@ -143,7 +146,7 @@ sub page_script {
     my ($top, @commands, @texts) = (0);
     my $add = sub { my ($list, $bottom, @part) = @_; $top = $bottom; push @$list, @part };
     my $legend_width = max(0, map { entry_width($_) } @$legend);
-    my $is_beside = @$panels == 1 && $legend_width < 2.8 && @$legend <= 15;
+    my $is_beside = @$panels == 1 && $legend_width < 2.4 && @$legend <= 15;
     $add->(\@commands, sheets_part($top, @$sheets)) if @$sheets && $page->{sheets_first};
     my $plots_width = $is_beside ? min(5.4, WIDTH - $legend_width) : WIDTH;
     push @texts, map { entry($legend->[$_], $plots_width + 0.05, $top + 0.2 + 0.17 * $_) } 0 .. $#$legend if $is_beside;

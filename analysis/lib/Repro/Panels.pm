@@ -222,6 +222,7 @@ sub frontier {
         push @series, stored($data, "$name." . ($s + 1) . '.dat', [ $x, $y, "half_$x", "half_$y" ], [ map { $point->($_) } @shown ], @{ $looks[$s] },
             dx => 3, dy => 4, interval => 'end', marks => 'end', thin => 1, no_line => @shown == 1);
     }
+    push @series, map { base_mark($data, $name, [ $x, $y ], $settings[0], $_) } (first { !$_->{no_line} } @series) // ();
     return { method => over_seeds(@settings) . ' Lines begin at the base model, and have a small mark at each evaluation.',
         plot => plot_of_pair($results, $row, $settings[0], @series) };
 }
