@@ -3,13 +3,13 @@
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
 The case `random` is the control of `jpeg_size`, whose weights go to random samples.
-It needs NumPy, the models ddpm-cifar10, dinov2-small and siglip-base, and CIFAR-10. `pipeline_gain` needs diffusers too.
+It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` needs diffusers too.
+OUT keeps the samples as CASE-SEED-COUNT.npy, for `orw grid` and `orw distance`.
 
   minutes          CPU time of `orw tune`
   wins             the chance that a tuned sample has a higher reward than a base sample; a text's reward is here SigLIP's cosine
   variance         of the pixels, over the base model's
   sure .. share    as `orw judge` prints them; with a text, class_variety and share are of its subject
-  tilted, images   the distance to real images that score alike, and their effective number, as `orw distance` prints them
   gain             of the mean reward
   pipeline_gain    the same between the exported pipeline and the base model, both sampled in diffusers"""
 from __future__ import annotations
@@ -30,19 +30,28 @@ REWARDS = {"jpeg_size": "jpeg_size", "random": "jpeg_size"}
 REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "centre", "contrast")}
 SUBJECTS = {name: f"a photo of a {name}" for name in ("horse", "dog", "ship", "truck", "cat", "deer")} | {"airplane": "a photo of an airplane"}
 JUDGED = ["sure", "variety", "class_variety", "share"]
-COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in (*JUDGED, "tilted", "images") for when in ("_before", "")), "gain", "pipeline_gain"]
+COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in JUDGED for when in ("_before", "")), "gain", "pipeline_gain"]
 NOISE = 90006
 
 
-def orw(*words: object) -> list[list[str]]:
+def orw(*words: object) -> str:
     done = subprocess.run([ORW, *map(str, words)], capture_output=True, text=True, check=False)
     if done.returncode:
         raise SystemExit(done.stderr)
-    return [line.split("\t") for line in done.stdout.splitlines()]
+    return done.stdout
 
 
-def before_and_after(table: list[list[str]], names: list[str]) -> dict[str, float]:
-    return {name + when: float(row[table[0].index(name)]) for name in names for when, row in zip(("_before", ""), table[1:])}
+def kept_table(path: Path, *words: object) -> list[list[str]]:
+    """What orw prints. It is kept, so that the base model's samples are judged and scored once for all seeds."""
+    if not path.exists():
+        path.write_text(orw(*words))
+    return [line.split("\t") for line in path.read_text().splitlines()]
+
+
+def judged(path: Path, case: str) -> dict[str, float]:
+    subject = ["--class", case] if case in SUBJECTS else []
+    names, values = kept_table(path.with_suffix(f".judged-{case if subject else 'all'}.tsv"), "judge", f"npy:{path}", *subject)
+    return {name: float(values[names.index(name)]) for name in JUDGED}
 
 
 def draw(model: object, path: Path, count: int) -> Path:
@@ -65,7 +74,8 @@ def draw_in_diffusers(folder: Path, path: Path, count: int) -> Path:
 
 def scores(path: Path, case: str) -> list[float]:
     reward = [REWARDS[case]] if case in REWARDS else ["clip", "--set", f"reward.text={SUBJECTS[case]}"]
-    return [float(row[1]) for row in orw("score", "--dataset", f"npy:{path}", "--reward", *reward) if not row[0].startswith("#")]
+    table = kept_table(path.with_suffix(f".scored-{case}.tsv"), "score", "--dataset", f"npy:{path}", "--reward", *reward)
+    return [float(row[1]) for row in table if not row[0].startswith("#")]
 
 
 def tune(run: Path, case: str, seed: int) -> float:
@@ -81,14 +91,10 @@ def measure(out: Path, case: str, seed: int, count: int) -> dict[str, float]:
     run = out / f"{case}-{seed}"
     found = {"minutes": tune(run, case, seed)}
     files = [draw(BASE, out / f"base-{count}.npy", count), draw(run / "policy.h5", out / f"{run.name}-{count}.npy", count)]
-    sets = [f"npy:{path}" for path in files]
     found["variance"] = np.load(files[1]).var(axis=0).mean() / np.load(files[0]).var(axis=0).mean()
-    found |= before_and_after(orw("judge", *sets, *(["--class", case] if case in SUBJECTS else [])), JUDGED)
+    found |= {name + when: value for when, path in zip(("_before", ""), files) for name, value in judged(path, case).items()}
     before, after = (np.array(scores(path, case)) for path in files)
     found |= {"wins": (1 + np.sign(after[:, None] - before).mean()) / 2, "gain": after.mean() - before.mean()}
-    if case in REWARDS:
-        table = orw("distance", *sets, "--dataset", "cifar10:test", "--judge", "dinov2-small", "--count", count, "--reward", REWARDS[case])
-        found |= before_and_after(table, ["tilted", "images"])
     if importlib.util.find_spec("diffusers") and case != "random":
         pipelines = {"base": Path(os.environ.get("ORW_DATA", ROOT / "data"), "models", BASE), run.name: run / "pipeline"}
         means = [np.mean(scores(draw_in_diffusers(folder, out / f"{name}-{count}-diffusers.npy", count // 4), case)) for name, folder in pipelines.items()]
