@@ -94,12 +94,15 @@ static void warn_of_drift(const orw_finetune_state *state) {
              (long long)refreshes_of(state), method->alpha);
 }
 
-/* Methods that look at steps alone take their times from the sampler. */
+/* Methods that look at steps alone take their times and targets from the sampler. */
 static void warn_of_time(const orw_finetune_state *state) {
     const char *law = orw_config_text(state->setup->place->config, "finetune.time");
-    if (state->method.point != ORW_POINT_STEP || strcmp(law, "uniform") == 0) return;
-    orw_warn("finetune.time = %s does nothing: %s learns from the sampler's steps, at their times", law,
-             state->method.name);
+    if (state->method.point != ORW_POINT_STEP) return;
+    if (strcmp(law, "uniform") != 0)
+        orw_warn("finetune.time = %s does nothing: %s learns from the sampler's steps, at their times", law,
+                 state->method.name);
+    if (orw_asks_for(state->setup->place->config, "finetune.projection"))
+        orw_warn("finetune.projection does nothing: %s learns from the sampler's steps", state->method.name);
 }
 
 /* A guided field is not the mean of x1 - x0 over the samples that it draws, which both take v_old for. */

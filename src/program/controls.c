@@ -20,6 +20,14 @@ static bool needs_no_control(const orw_member *run) {
     return strcmp(method, control_method(method)) == 0 && orw_config_real(run->variant.config, "weight.tau") == 0;
 }
 
+/* Equal weights would leave the control variate no gradient. With a target for the effective sample size, a control
+ * gives unequal weights to random samples instead (loop/adapt.c), so it gets one if its run has a fixed tau. */
+static bool needs_random_weights(const orw_config *run) {
+    return orw_config_has(run, "weight.target_ess") && orw_config_real(run, "weight.target_ess") == 0 &&
+           orw_config_real(run, "weight.control_variate") >= 1 &&
+           strcmp(orw_config_text(run, "weight.control_limit"), "local") != 0;
+}
+
 /* The caller clears its variant, after a failure too. */
 static orw_status make_control(const orw_config *config, const orw_member *run, orw_member *control) {
     const orw_config *own = run->variant.config;
@@ -28,11 +36,12 @@ static orw_status make_control(const orw_config *config, const orw_member *run, 
     char label[256] = "-tau0";
     *control = (orw_member){.group = "no-reward", .origin = run->origin, .translated = run->translated};
     ORW_LOCAL(orw_free) char(*texts)[ORW_FORMATTED] = calloc((size_t)count, sizeof *texts);
-    ORW_LOCAL(orw_free) const char **overrides = calloc((size_t)count + 2, sizeof *overrides);
+    ORW_LOCAL(orw_free) const char **overrides = calloc((size_t)count + 3, sizeof *overrides);
     if (!texts || !overrides) return orw_error(ORW_ERR_SYSTEM, "no memory for the control of %s", run->path);
     overrides[0] = "weight.tau=0";
     orw_append(control->keys, sizeof control->keys, "%s %s", method, overrides[0]);
-    for (int i = 0, kept = 1; i < count; i++) {
+    int kept = 1;
+    for (int i = 0; i < count; i++) {
         const char *key, *value;
         orw_dictionary_at(run->variant.override, i, &key, &value);
         if (orw_is_choice("run.method|run.alpha|run.seed|run.group|weight.tau", key) || orw_method_of_key(key))
@@ -41,6 +50,10 @@ static orw_status make_control(const orw_config *config, const orw_member *run, 
         orw_append(control->keys, sizeof control->keys, " %s", texts[i]);
         orw_label_key(config, key, value, label);
         overrides[kept++] = texts[i];
+    }
+    if (needs_random_weights(own)) {
+        overrides[kept] = "weight.target_ess=0.25";
+        orw_append(control->keys, sizeof control->keys, " %s", overrides[kept]);
     }
     ORW_CALL(orw_variant_make(config, label, method, orw_config_real(own, "run.alpha"), orw_config_int(own, "run.seed"),
                               overrides, &control->variant));

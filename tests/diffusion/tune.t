@@ -29,6 +29,17 @@ base=o/pipeline
 fails 'pipeline.*input' "the folder cannot be its own base model" tune --out o
 base=''
 
+tune --out wider --set finetune.blend_until=0.1 > log 2>&1
+base=wider/policy.h5
+run tune --out further
+is "$status $(grep blend_until further/tune.conf)" "0 finetune.blend_until = 0.1" "a tuned model keeps its blend, which was wider in 0.4.0"
+run tune --out further --set finetune.blend_until=0
+like "$(grep Weights further/pipeline/README.md)" distilled "and its card says so, whatever the key"
+base=digits-latent
+run tune --out further --set finetune.minibatch=4
+like "$status $(grep pipeline tap.err)" '^0 warning: .*of an earlier run' "a folder for diffusers that is not of this run is pointed out"
+base=''
+
 rm o/pipeline/README.md
 cp o/$weights kept
 run tune --out o
@@ -42,9 +53,12 @@ run tune --out plain --prepare --set weight.control_variate=0 --set finetune.fin
 is "$status $(grep -cE 'control_limit = none|decay_rounds = 0|projection = 0$' plain/tune.conf)" "0 3" "but not beside the user's own loss and decay"
 run tune --out solver --prepare --set solver.kind=euler
 like "$(variate solver)" ' 0$' "a solver of the user's keeps its steps"
+run tune --out method --prepare --set run.main.method=control
+like "$(variate method)" ' 0$' "and so does another method"
 if [ -d "$ORW_ROOT/data/models/siglip-base" ]; then
     score() { "$orw" tune ./model --text "a photo of an animal" --prepare "$@" > log 2>&1 && sed -n 's/^clip.score = //p; s/^clip.against.*/rivals/p' "$2/tune.conf" | xargs; }
     is "$(score --out text), $(score --out cosine --set clip.score=cosine)" "contrast rivals, cosine" "a text has rivals, unless the user chooses its score"
+    is "$(score --out named --set clip.model=siglip-base)" "contrast rivals" "and not just its model"
 else
     skip "siglip-base has not been fetched"
 fi

@@ -292,6 +292,8 @@ for law in uniform logit_normal; do
     found="$found $? $(grep -c 'warning: finetune.time = logit_normal does nothing: flow_grpo learns' one.log)"
 done
 is "$found" " 0 0 0 1" "finetune.time that does nothing is warned of"
+one --set sweep.only="flow_grpo=0 seeds=1" --set sampler.kind=sde --set sampler.steps=4 --set finetune.rounds=1 --set finetune.projection=0.5 --out projected
+is "$? $(grep -c 'warning: finetune.projection does nothing' one.log)" "0 1" "and so is finetune.projection"
 
 # ---- bad input
 refuse() { # refuse PATTERN NAME OPTION...

@@ -24,6 +24,10 @@ is "$(column variate tau orw-tau0), $(column variate effective_sample_size orw-t
 run test "$(column variate gradient_norm orw-tau0)" != "$(column variate gradient_norm)"
 is "$status" 0 "on other samples than the best"
 is "$(column variate evaluations | cut -d ' ' -f 1) $(column whole evaluations | cut -d ' ' -f 1)" "120 40" "training samples take their own steps"
+run tune --out fixed --control --set weight.control_variate=1 --set weight.target_ess=0
+is "$(column fixed effective_sample_size orw-tau0)" "5 5 5 5 5" "the control of a fixed tau has unequal weights too"
+"$ORW_ROOT/analysis/steps.pl" export report --out fixed > log 2>&1
+is "$(grep -c 'The gain against its control' fixed/report.html)" 1 "and the analysis pairs it with its run"
 run tune --out projected --set finetune.projection=0.5
 is "$status $(test "$(policy projected)" != "$(policy whole)" && echo other)" "0 other" "finetune.projection reaches the loss"
 launcher="$ORW_MPIRUN -n 2"

@@ -25,11 +25,13 @@ sub is_control {
 sub is_added_control { my ($setting) = @_; return $setting->{group} eq 'no-reward' && is_control($setting->{first}) }
 
 # Runs of one experiment agree in all keys that no group sets. The method `control` never has the control variate.
+# The control of a fixed τ may have a target for the effective sample size, which gives it a random reward.
 sub differ_in_reward_only {
     my ($run, $control) = @_;
     return 0 if $run->{alpha} != $control->{alpha} || control_method($run) ne control_method($control);
     return 0 if $control->{method} eq 'control' && number($run->{config}{'weight.control_variate'});
     my @keys = map { /\Arun\.(\w+\.\w+)\z/ } map { keys %{ $_->{about} } } $run, $control;
+    @keys = grep { $_ ne 'weight.target_ess' } @keys unless number($run->{config}{'weight.target_ess'});
     return all { ($run->{config}{$_} // '') eq ($control->{config}{$_} // '') } grep { !/\A(?:weight\.tau\z|\Q$run->{method}\E\.)/ } 'reward', 'run.adapters', 'weight.control_variate', @keys;
 }
 

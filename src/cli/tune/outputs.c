@@ -52,7 +52,6 @@ static orw_status write_sheet(const char *path, const tune_run *run) {
 static int write_images(const char *out, const tune_settings *settings, tune_run *run) {
     int status = copy_result(run, "samples/final.h5", out, "samples.h5");
     if (status == 0) status = orw_cli_status(write_sheet(ORW_FORMAT("%s/before-after.png", out), run));
-    if (status == 0 && settings->diffusion) status = orw_tune_write_pipeline(out, settings, run);
     return status != 0 ? status : orw_tune_judge_quality(settings, run);
 }
 
@@ -66,6 +65,7 @@ int orw_tune_write_outputs(const tune_request *request, const tune_settings *set
     int status = copy_result(run, "policy.h5", request->out, "policy.h5");
     if (status == 0)
         status = settings->table ? write_designs(request->out, run) : write_images(request->out, settings, run);
+    if (status == 0) status = orw_tune_write_pipeline(request->out, settings, run);
     if (status == 0) status = orw_cli_status(orw_tune_save_summary(request, settings, run));
     if (status != 0) return status;
     status = RUN_ORW(run, "report", request->out, "--quiet");

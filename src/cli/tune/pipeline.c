@@ -4,6 +4,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "orw/private/blend.h"
 #include "orw/private/driver.h"
 #include "orw/store.h"
 #include "orw/textfile.h"
@@ -50,8 +51,7 @@ static void print_card(FILE *out, const tune_settings *settings, const orw_netwo
     fprintf(out, "- Sampler of the evaluations: %s steps of the ODE solver `%s`\n",
             key_or(settings, "solver.steps", "8"), key_or(settings, "solver.kind", "midpoint"));
     fprintf(out, "- Weights: %s `policy.h5`, digest %s\n\n",
-            atof(key_or(settings, "finetune.blend_until", "0")) > 0 ? "distilled from the blended" : "those of",
-            digest);
+            orw_network_blend_until(network) > 0 ? "distilled from the blended" : "those of", digest);
     print_usage(out, network);
 }
 
@@ -89,17 +89,24 @@ static orw_status move_export(const char *from, const char *to) {
     return ORW_OK;
 }
 
+static bool has_our_card(const char *folder) {
+    ORW_LOCAL(orw_free) char *card = NULL;
+    return orw_text_read(ORW_FORMAT("%s/README.md", folder), 1 << 20, &card) == ORW_OK && strstr(card, CARD_END);
+}
+
 /* The user may have exported a model under this name. */
 static bool is_foreign(const char *folder) {
-    ORW_LOCAL(orw_free) char *card = NULL;
-    if (!orw_file_exists(folder) || rmdir(folder) == 0) return false;
-    return orw_text_read(ORW_FORMAT("%s/README.md", folder), 1 << 20, &card) != ORW_OK || !strstr(card, CARD_END);
+    return orw_file_exists(folder) && rmdir(folder) != 0 && !has_our_card(folder);
 }
 
 int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune_run *run) {
     const char *policy = ORW_FORMAT("%s/policy.h5", out), *folder = ORW_FORMAT("%s/" TUNE_PIPELINE, out);
     const char *fresh = ORW_FORMAT("%s/." TUNE_PIPELINE "/", out), *card = ORW_FORMAT("%s/README.md", folder);
     ORW_LOCAL(orw_model_clear) orw_model model = {0};
+    if (!settings->diffusion) {
+        if (has_our_card(folder)) orw_warn("%s: holds the model of an earlier run, and stays as it is", folder);
+        return 0;
+    }
     if (is_foreign(folder)) {
         orw_warn("%s: was not written by orw tune, and stays as it is; `orw export-weights %s FOLDER/` exports the "
                  "tuned model",

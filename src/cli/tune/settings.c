@@ -10,6 +10,7 @@
 #include "orw/latent.h"
 #include "orw/named.h"
 #include "orw/pipeline.h"
+#include "orw/private/blend.h"
 #include "orw/store.h"
 #include "orw/textfile.h"
 #include "tune.h"
@@ -43,14 +44,14 @@ static bool has_earlier_defaults(const char *out) {
 /* ---------------------------------------------------------------- the source ------------------------------------ */
 
 /* Is the reward the text alone, with the score whose scale the defaults know? */
-static bool is_plain_text(const tune_request *request) {
-    for (int i = 0; i < request->set.count; i++)
-        if (strncmp(request->set.texts[i], "clip.", 5) == 0 || strncmp(request->set.texts[i], "reward=", 7) == 0)
-            return false;
+static bool is_plain_text(const tune_request *request, const orw_dictionary *given) {
+    const char *score = orw_dictionary_get(given, "clip.score");
+    if (orw_dictionary_get(given, "reward") || (score && strcmp(score, "contrast") != 0)) return false;
     return request->text && (!request->reward || strcmp(request->reward, "clip") == 0);
 }
 
-static orw_status start_from_model(const tune_request *request, const char *path, tune_settings *settings) {
+static orw_status start_from_model(const tune_request *request, const orw_dictionary *given, const char *path,
+                                   tune_settings *settings) {
     const char *source = request->source;
     ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
@@ -59,11 +60,13 @@ static orw_status start_from_model(const tune_request *request, const char *path
         return orw_error(ORW_ERR_INPUT, "%s: found a model of a table, expected the table itself", source);
     const bool latent = orw_network_autoencoder(network, values).network;
     settings->diffusion = !latent && orw_network_is_diffusion(network);
-    ORW_CALL(read_defaults(latent                   ? LATENT
-                           : !settings->diffusion   ? PIXELS
-                           : is_plain_text(request) ? TEXT
-                                                    : DIFFUSION,
+    ORW_CALL(read_defaults(latent                          ? LATENT
+                           : !settings->diffusion          ? PIXELS
+                           : is_plain_text(request, given) ? TEXT
+                                                           : DIFFUSION,
                            settings));
+    const double blend = orw_network_blend_until(network); /* a tuned model can only keep its own */
+    if (blend > 0) ORW_CALL(orw_dictionary_set(settings->keys, "finetune.blend_until", "%.7g", blend));
     /* base.init takes a bare word for a name, even if there is such a file. */
     const bool local = strcmp(source, path) == 0 && orw_model_is_bare_name(source);
     return orw_dictionary_set(settings->keys, "base.init", "%s%s", local ? "./" : "", source);
@@ -75,7 +78,7 @@ static orw_status start_from_data(const char *kind, const char *path, tune_setti
     return orw_dictionary_set(settings->keys, "data.set", "%s:%s", kind, path);
 }
 
-static orw_status set_source(const tune_request *request, tune_settings *settings) {
+static orw_status set_source(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
     const char *source = request->source;
     char path[ORW_OUTPUT];
     if (strncmp(source, "table:", 6) == 0) return start_from_data("table", source + 6, settings);
@@ -91,7 +94,7 @@ static orw_status set_source(const tune_request *request, tune_settings *setting
     if (ends_with(path, ".py"))
         return orw_error(ORW_ERR_INPUT, "%s: found a reward first, expected the model or table before it", source);
     if (ends_with(path, ".h5") || ends_with(path, ".safetensors") || orw_cli_is_folder(path))
-        return start_from_model(request, path, settings);
+        return start_from_model(request, given, path, settings);
     return start_from_data("table", source, settings);
 }
 
@@ -196,13 +199,11 @@ static orw_status replace_key(orw_dictionary *keys, const char *key, const char 
 }
 
 /* The defaults' few steps for training samples suit only their own solver and loss, and so do their limits. */
-static orw_status set_keys(const tune_request *request, tune_settings *settings) {
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
-    ORW_CALL(orw_dictionary_create(&given));
-    ORW_CALL(orw_tune_assign_keys(&request->set, given));
+static orw_status set_keys(const orw_dictionary *given, tune_settings *settings) {
+    const char *method = orw_dictionary_get(given, "run.main.method");
     const char *variate = orw_dictionary_get(given, "weight.control_variate");
     if (orw_dictionary_get(given, "solver.kind") || orw_dictionary_get(given, "solver.steps") ||
-        (variate && atof(variate) < 1))
+        (variate && atof(variate) < 1) || (method && strcmp(method, "orw") != 0))
         ORW_CALL(orw_dictionary_set(settings->keys, "finetune.solver_steps", "0"));
     if (variate && atof(variate) == 0) {
         ORW_CALL(replace_key(settings->keys, "weight.control_limit", "none"));
@@ -256,12 +257,15 @@ static orw_status set_image_budget(int asked, tune_settings *settings) {
 }
 
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
     ORW_CALL(orw_dictionary_create(&settings->keys));
+    ORW_CALL(orw_dictionary_create(&given));
+    ORW_CALL(orw_tune_assign_keys(&request->set, given));
     settings->earlier_defaults = has_earlier_defaults(request->out);
-    ORW_CALL(set_source(request, settings));
+    ORW_CALL(set_source(request, given, settings));
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
-    ORW_CALL(set_keys(request, settings));
+    ORW_CALL(set_keys(given, settings));
     if (settings->table && !settings->earlier_defaults) ORW_CALL(drop_results(settings->keys));
     return (settings->table ? set_table_budget : set_image_budget)(request->calls, settings);
 }

@@ -125,8 +125,8 @@ static orw_status print_calls(FILE *to, const tune_settings *settings, const tun
 static orw_status print_control(FILE *to, const tune_settings *settings, const tune_run *run, const rewards *tuned,
                                 double sign) {
     const char *variate = orw_dictionary_get(settings->keys, "weight.control_variate");
-    const char *ess = orw_dictionary_get(settings->keys, "weight.target_ess");
-    const bool random = variate && atof(variate) >= 1 && ess && atof(ess) > 0;
+    const char *limit = orw_dictionary_get(settings->keys, "weight.control_limit");
+    const bool random = variate && atof(variate) >= 1 && !(limit && strcmp(limit, "local") == 0);
     ORW_LOCAL(free_rewards) rewards control = {0};
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->control), &control));
     if (control.count == 0 || tuned->count == 0) {
