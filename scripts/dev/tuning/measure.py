@@ -111,8 +111,11 @@ def main() -> None:
     parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)
+    header = "\t".join(["# case", "seed", "count", *COLUMNS]) + "\n"
     if not args.table.exists():
-        args.table.write_text("\t".join(["# case", "seed", "count", *COLUMNS]) + "\n")
+        args.table.write_text(header)
+    if not args.table.read_text().startswith(header):
+        parser.error(f"{args.table}: has other columns")
     for start in ((case, seed, args.count) for seed in args.seeds for case in args.cases):
         key = "".join(f"{part}\t" for part in start)
         if f"\n{key}" not in args.table.read_text():
