@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes 17 to 45 core-minutes, by the CPU.
+"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes 13 to 18 core-minutes on Zen 5.
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
 The case `random` is the control of `jpeg_size`, whose weights go to random samples.
