@@ -84,6 +84,8 @@ like "$out" '^orw submit .* --extend' "a longer run is submitted from its end"
 echo 'def reward(images): return 0 * images.sum(axis=(1, 2, 3))' > mine.py
 run readme digits-latent "$small --minimise --calls 300 --jobs 1"
 like "$out" 'learnt nothing' "an edited reward starts again, and a constant one teaches nothing"
+run readme digits-latent "$small --calls 300 --jobs 1 --control --set weight.control_variate=1"
+like "$(summary control)" 'on a random reward' "the summary says when a control has a random reward"
 
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1"
 is "$status $(head -n 1 results/beams/best.csv)" "0 width_mm,height_mm,web_mm,flange_mm,reward" "a table gives best.csv"
@@ -93,7 +95,7 @@ like "$("$orw" info results/beams/samples.h5)" 'rows.*1000' "and there are fresh
 
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1 --control"
 logged=$("$orw" export results/beams/tune/runs/orw-tau0-*/run.h5 evaluation | awk 'END { printf "%.4g", $5 }')
-like "$(summary control)" "^mean reward $logged after" "--control adds the control's own mean reward"
+like "$(summary control)" "^mean reward $logged after training without the reward" "--control adds the control's own mean reward"
 like "$err" '^cost: at most 60 reward calls for the control' "and tells its cost"
 
 cp results/beams/best.csv start.csv

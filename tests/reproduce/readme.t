@@ -20,10 +20,10 @@ like "$(summary | grep '^| C2 ' | grep -v 'at a cost')" 'p(even) 0\.99 ' "whose 
 found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --frob 2>&1)
 is $? 2 "an unknown argument is refused"
 mkdir -p tree/scripts/dev tree/docs
-cp "$ORW_ROOT/scripts/dev/update-readme.sh" tree/scripts/dev
+cp -r "$ORW_ROOT/scripts/dev/update-readme.sh" "$ORW_ROOT/scripts/dev/tuning" tree/scripts/dev
 cp "$ORW_ROOT/scripts/expected-times.tsv" tree/scripts
 cp -r "$ORW_ROOT/experiments" "$ORW_ROOT/analysis" tree
-cp "$ORW_ROOT/docs/results.md" "$ORW_ROOT/docs/running.md" tree/docs
+cp "$ORW_ROOT/docs/results.md" "$ORW_ROOT/docs/running.md" "$ORW_ROOT/docs/tune.md" tree/docs
 sed '$d' "$ORW_ROOT/docs/keys.md" > tree/docs/keys.md
 tree/scripts/dev/update-readme.sh --check > /dev/null 2>&1
 is $? 1 "a page that lacks a key is out of date"

@@ -2,11 +2,11 @@
 """What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes 13 to 18 core-minutes on Zen 5.
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
-The case `random` is the control of `jpeg_size`, whose weights go to random samples.
+CASE-control is the run that `--control` adds, whose weights go to random samples. CASE-long continues a copy to four times the calls.
 It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` needs diffusers too.
 OUT keeps the samples as CASE-SEED-COUNT.npy, for `orw grid` and `orw distance`.
 
-  minutes          CPU time of `orw tune`
+  minutes          CPU time of `orw tune`, on the machine of that line
   wins             the chance that a tuned sample has a higher reward than a base sample; a text's reward is here SigLIP's cosine
   variance         of the pixels, over the base model's
   sure .. share    as `orw judge` prints them; with a text, class_variety and share are of its subject
@@ -18,6 +18,8 @@ import argparse
 import importlib
 import importlib.util
 import os
+import re
+import shutil
 import subprocess
 from pathlib import Path
 
@@ -26,7 +28,7 @@ import numpy as np
 HERE = Path(__file__).resolve().parent
 ROOT = HERE.parents[2]
 ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
-REWARDS = {"jpeg_size": "jpeg_size", "random": "jpeg_size"}
+REWARDS = {"jpeg_size": "jpeg_size"}
 REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "centre", "contrast")}
 SUBJECTS = {name: f"a photo of a {name}" for name in ("horse", "dog", "ship", "truck", "cat", "deer")} | {"airplane": "a photo of an airplane"}
 JUDGED = ["sure", "variety", "class_variety", "share"]
@@ -78,26 +80,41 @@ def scores(path: Path, case: str) -> list[float]:
     return [float(row[1]) for row in table if not row[0].startswith("#")]
 
 
-def tune(run: Path, case: str, seed: int) -> float:
-    """The time is known only for a run that is made here from its start."""
+def tune(run: Path, case: str, seed: int, *options: object) -> None:
+    reward = [REWARDS[case]] if case in REWARDS else ["--text", SUBJECTS[case]]
+    orw("tune", BASE, *reward, "--seed", seed, "--jobs", 1, "--out", run, *options)
+
+
+def tuned_policy(out: Path, case: str, variant: str, seed: int) -> tuple[Path, float]:
+    """The time is known only for a plain run that is made here from its start."""
+    run, longer = out / f"{case}-{seed}", out / f"{case}-long-{seed}"
     fresh, began = not run.exists(), sum(os.times()[2:4])
     if not (run / "pipeline").exists():
-        reward = [REWARDS[case]] if case in REWARDS else ["--text", SUBJECTS[case]]
-        orw("tune", BASE, *reward, *(["--set", "weight.tau=0"] if case == "random" else []), "--seed", seed, "--jobs", 1, "--out", run)
-    return (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
+        tune(run, case, seed)
+    if variant == "control":
+        tune(run, case, seed, "--control")
+        return next(run.glob("tune/runs/no-reward/*/policy.h5")), np.nan
+    if variant == "long":
+        if not longer.exists():
+            Path(shutil.copytree(run, f"{longer}.part", dirs_exist_ok=True)).rename(longer)
+        calls = re.findall(r"reward calls +at most (\d+)", (run / "tune/summary.txt").read_text())[0]
+        tune(longer, case, seed, "--calls", 4 * int(calls))
+        return longer / "policy.h5", np.nan
+    return run / "policy.h5", (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
 
 
-def measure(out: Path, case: str, seed: int, count: int) -> dict[str, float]:
-    run = out / f"{case}-{seed}"
-    found = {"minutes": tune(run, case, seed)}
-    files = [draw(BASE, out / f"base-{count}.npy", count), draw(run / "policy.h5", out / f"{run.name}-{count}.npy", count)]
+def measure(out: Path, name: str, seed: int, count: int) -> dict[str, float]:
+    case, _, variant = name.partition("-")
+    policy, minutes = tuned_policy(out, case, variant, seed)
+    found = {"minutes": minutes}
+    files = [draw(BASE, out / f"base-{count}.npy", count), draw(policy, out / f"{name}-{seed}-{count}.npy", count)]
     found["variance"] = np.load(files[1]).var(axis=0).mean() / np.load(files[0]).var(axis=0).mean()
-    found |= {name + when: value for when, path in zip(("_before", ""), files) for name, value in judged(path, case).items()}
+    found |= {key + when: value for when, path in zip(("_before", ""), files) for key, value in judged(path, case).items()}
     before, after = (np.array(scores(path, case)) for path in files)
     found |= {"wins": (1 + np.sign(after[:, None] - before).mean()) / 2, "gain": after.mean() - before.mean()}
-    if importlib.util.find_spec("diffusers") and case != "random":
-        pipelines = {"base": Path(os.environ.get("ORW_DATA", ROOT / "data"), "models", BASE), run.name: run / "pipeline"}
-        means = [np.mean(scores(draw_in_diffusers(folder, out / f"{name}-{count}-diffusers.npy", count // 4), case)) for name, folder in pipelines.items()]
+    if importlib.util.find_spec("diffusers") and variant != "control":
+        pipelines = {"base": Path(os.environ.get("ORW_DATA", ROOT / "data"), "models", BASE), f"{name}-{seed}": policy.with_name("pipeline")}
+        means = [np.mean(scores(draw_in_diffusers(folder, out / f"{stem}-{count}-diffusers.npy", count // 4), case)) for stem, folder in pipelines.items()]
         found["pipeline_gain"] = float(means[1] - means[0])
     return found
 
@@ -106,7 +123,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("out", type=Path, metavar="OUT", help="gets the runs and their samples")
     parser.add_argument("table", type=Path, metavar="TABLE")
-    parser.add_argument("cases", nargs="+", choices=[*REWARDS, *SUBJECTS])
+    parser.add_argument("cases", nargs="+", choices=[case + variant for case in REWARDS | SUBJECTS for variant in ("", "-control", "-long")])
     parser.add_argument("--seeds", nargs="+", type=int, default=[4004, 4005, 4006], help="the defaults were chosen on 101 and 4001 to 4003")
     parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
     args = parser.parse_args()
