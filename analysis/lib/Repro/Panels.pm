@@ -134,13 +134,15 @@ sub curves {
     my ($results, $data, $row, $name, @all) = @_;
     my @settings = grep { $_->{first}{method} ne 'best_of_n' } @all or return;
     my ($quantity, $along) = (split(' ', $row->{quantity}), 'update');
+    my $has_only_ends = !grep { @{ $_->{first}{rows} } > 2 } @settings;
+    my $by_round = $row->{kind} eq 'rounds' || $has_only_ends && $quantity eq 'reward_mean';
     my @looks = looks_of(@settings);
-    my @ours = map { +{ %{ mean_curve($data, "$name." . ($_ + 1) . '.dat', $settings[$_], $quantity, $along, $row->{kind} eq 'rounds') }, @{ $looks[$_] } } } 0 .. $#settings;
+    my @ours = map { +{ %{ mean_curve($data, "$name." . ($_ + 1) . '.dat', $settings[$_], $quantity, $along, $by_round) }, @{ $looks[$_] } } } 0 .. $#settings;
     my @paper = paper_series($results, $data, $row, $name, $quantity, map { $row->{selector_of}{ $settings[$_] } || "control $_" => $ours[$_] } 0 .. $#settings);
     my ($reach, $paper_reach) = map { max(0, map { $_->{rows}[-1][0] // 0 } @$_) } \@ours, \@paper;
     my $base = interval(values_of('base', $quantity, $settings[0]))->{mean};
     my $y = axis($results, $quantity, $settings[0]);
-    return { method => join(' ', @paper ? text_words($settings[0]) : (), over_seeds(@settings), $row->{kind} eq 'rounds' ? source_words($y->{label}, @ours) : (), paper_words(@paper)),
+    return { method => join(' ', @paper ? text_words($settings[0]) : (), over_seeds(@settings), $by_round ? source_words($y->{label}, @ours) : (), paper_words(@paper)),
         plot => { x => { label => $along, least => '', most => '', whole => 1, knee => $paper_reach > 2 * $reach ? 1 : undef },
             y => $y, series => [ base_level($base || undef, $settings[0]), @ours, @paper ] } };
 }
