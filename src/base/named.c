@@ -102,6 +102,17 @@ bool orw_model_is_download(const char *text) {
     return orw_model_is_bare_name(text) ? can_be_fetched(text) : means_repository(text);
 }
 
+orw_download orw_model_origin(const char *text) {
+    orw_download origin = {"", ""};
+    char list[ORW_OUTPUT], line[512];
+    if (means_repository(text)) snprintf(origin.repository, sizeof origin.repository, "%s", text);
+    FILE *file = orw_model_is_bare_name(text) && find(text, ".files", orw_file_exists, list) ? fopen(list, "r") : NULL;
+    while (file && fgets(line, sizeof line, file))
+        if (sscanf(line, "repository %255s", origin.repository) != 1) sscanf(line, "licence %63s", origin.licence);
+    if (file) fclose(file);
+    return origin;
+}
+
 orw_status orw_model_locate(const char *text, char path[ORW_OUTPUT]) {
     text = orw_home_expand(text);
     const bool here = is_folder(text) ? holds_model(text) : orw_file_exists(text);

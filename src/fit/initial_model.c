@@ -236,7 +236,7 @@ orw_status orw_given_take(const orw_fit *fit, const orw_fit_recipe *recipe, orw_
     if (status == ORW_OK) status = orw_dictionary_create(&about);
     if (status == ORW_OK) status = tell_origin(place, origin, about);
     status = orw_comm_agree(place->comm, status);
-    if (status == ORW_OK) orw_log("%s: %s (%s); nothing is trained", fit->init, path, model->digest);
+    if (status == ORW_OK) orw_log("%s: %s (%s) needs no pre-training", fit->init, path, model->digest);
     if (status == ORW_OK && orw_mode_of(place->config) != ORW_MODE_ESTIMATE)
         status = keep(fit, recipe, (orw_field){model->network, model->values}, model->digest, about);
     orw_dictionary_destroy(&about);

@@ -22,7 +22,7 @@ is "$status" 0 "the stage all: $err"
 said=$(cat tap.out tap.err)
 [ "$(printf '%s\n' "$said" | wc -l)" -le 18 ]
 report $? "a few lines"
-unlike "$said" 'cc something\|nothing is trained\|runs done' "without the details"
+unlike "$said" 'cc something\|needs no pre-training\|runs done' "without the details"
 like "$said" "^details: $PWD/out/log.txt" "which are in a file that is named"
 is "$(grep -c 'cc something\|^4 of 4 runs done' out/log.txt)" 2 "and holds them"
 like "$said" 'compression-digits: .*JPEG size.* 0\.7[0-9] to 0\.[0-9]' "one seed gives a number"

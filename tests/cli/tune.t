@@ -30,6 +30,7 @@ like "$(tr -d '\n' < results/mine/report.html)" "<h1>digits-latent, .*minimise m
     "the report names model and reward, and begins with the summary"
 if command -v gnuplot > /dev/null; then
     like "$(grep -o '.\{9\}α from 0.1' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
+    is "$(grep -vc '^#' results/mine/figures/data/tune/reward_vs_update.1.dat)" 13 "its curve has every round between the two evaluations"
 fi
 is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 482" "every call is counted, and another round would exceed the budget"
 sed -n 3,34p calls > before
@@ -86,6 +87,10 @@ run readme digits-latent "$small --minimise --calls 300 --jobs 1"
 like "$out" 'learnt nothing' "an edited reward starts again, and a constant one teaches nothing"
 run readme digits-latent "$small --calls 300 --jobs 1 --control --set weight.control_variate=1"
 like "$(summary control)" 'on a random reward' "the summary says when a control has a random reward"
+unlike "$out" blank "it mentions no blank pictures"
+echo 'def reward(images): return -images.std(axis=(1, 2, 3))' > mine.py
+run readme digits-latent "$small --calls 2000 --jobs 1 --alpha 0 --set finetune.rate=3e-3"
+like "$(summary quality)" '^0% .* nearly blank before, \([6-9].\|100\)% after' "unless their share has grown"
 
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1"
 is "$status $(head -n 1 results/beams/best.csv)" "0 width_mm,height_mm,web_mm,flange_mm,reward" "a table gives best.csv"

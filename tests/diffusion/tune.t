@@ -14,13 +14,15 @@ weights=pipeline/unet/diffusion_pytorch_model.safetensors
 
 run tune --out o
 like "$status $(grep -c exporting tap.err) $(echo "$out" | tail -n 1)" '^0 1 .*o/pipeline' "the last line names the folder for diffusers"
+out_of_tune=$out
 "$orw" export-weights o/policy.h5 same/ > log
 run diff -r -x README.md same o/pipeline
 is "$status" 0 "which is the exported policy"
-like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: ../model.*Reward: .brightness.*14 steps .*abm' "its card names base, reward and sampler"
+like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: ../model.*Reward.*: .brightness.*14 steps .*abm' "its card names base, reward and sampler"
+is "$(grep '^mean reward' o/pipeline/README.md)" "$(echo "$out_of_tune" | grep '^mean reward')" "and has the summary"
 
-run tune --out o
-is "$status $(grep -c exporting tap.err)" "0 0" "a finished run is not exported again"
+run tune --out o --control
+is "$status $(grep -c exporting tap.err) $(grep -c '^control' o/pipeline/README.md)" "0 0 1" "a finished run is not exported again, but its card gets the control"
 echo mine | tee o/pipeline/notes >> o/pipeline/README.md
 run tune --out o --seed 2
 run cmp same/unet/diffusion_pytorch_model.safetensors o/$weights
@@ -28,6 +30,12 @@ is "$status $(cat o/pipeline/notes) $(tail -n 1 o/pipeline/README.md)" "1 mine m
 base=o/pipeline
 fails 'pipeline.*input' "the folder cannot be its own base model" tune --out o
 base=''
+
+mkdir -p fetched/models
+cp -r model fetched/models/tiny
+printf 'repository some/net\nlicence mit\n' > fetched/models/tiny.files
+(ORW_DATA=$PWD/fetched base=tiny && export ORW_DATA && tune --out hub > log 2>&1)
+like "$(tr '\n' ' ' < hub/pipeline/README.md)" 'base_model: some/net .*licence (mit)' "the card names a fetched model as the Hub does"
 
 tune --out wider --set finetune.blend_until=0.1 > log 2>&1
 base=wider/policy.h5

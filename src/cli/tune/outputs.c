@@ -65,8 +65,8 @@ int orw_tune_write_outputs(const tune_request *request, const tune_settings *set
     int status = copy_result(run, "policy.h5", request->out, "policy.h5");
     if (status == 0)
         status = settings->table ? write_designs(request->out, run) : write_images(request->out, settings, run);
-    if (status == 0) status = orw_tune_write_pipeline(request->out, settings, run);
     if (status == 0) status = orw_cli_status(orw_tune_save_summary(request, settings, run));
+    if (status == 0) status = orw_tune_write_pipeline(request->out, settings, run);
     if (status != 0) return status;
     status = RUN_ORW(run, "report", request->out, "--quiet");
     if (status == ORW_EXIT_STOPPED) return status;

@@ -5,6 +5,7 @@
 
 #include "orw/home.h"
 #include "orw/judge.h"
+#include "orw/metric.h"
 #include "orw/named.h"
 #include "orw/private/driver.h"
 #include "orw/store.h"
@@ -68,13 +69,18 @@ static void tell_distance(const judging *self, const char *column, const char *t
                    to, distance[0] < 100 ? 3 : 0, distance[0], distance[0] < 100 ? 3 : 0, distance[1]);
 }
 
-static void tell_confidence(const judging *self, char text[ORW_FORMATTED]) {
+static double error_of_share(double share, int count) {
+    return sqrt(share * (1 - share) / count);
+}
+
+static void tell_confidence(const judging *self, int count, char text[ORW_FORMATTED]) {
     double sure[2], variety[2];
     if (read_column(self->table, "sure", sure) && read_column(self->table, "variety", variety))
         orw_format(text,
                    "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the pictures before, %.0f%% after\n"
-                   "their diversity in its features is %.3f before, %.3f after",
-                   100 * sure[0], 100 * sure[1], variety[0], variety[1]);
+                   "standard errors %.0f and %.0f points; their diversity in its features is %.3f before, %.3f after",
+                   100 * sure[0], 100 * sure[1], 100 * error_of_share(sure[0], count),
+                   100 * error_of_share(sure[1], count), variety[0], variety[1]);
 }
 
 /* Returns an exit status. */
@@ -97,9 +103,35 @@ static int judge(judging *self, const orw_dictionary *keys, const orw_samples *s
             tell_distance(self, "frechet", "your pictures in DINOv2's features", text);
     } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
         if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
-        if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10")) == 0) tell_confidence(self, text);
+        if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10")) == 0)
+            tell_confidence(self, samples->count, text);
     }
     return status;
+}
+
+/* As the metric `blank` counts them by default. */
+static orw_status read_blank_share(const char *path, double *share) {
+    const double below = 0.1;
+    ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
+    ORW_CALL(orw_samples_read(path, &samples));
+    const size_t area = (size_t)samples.height * (size_t)samples.width, channels = (size_t)samples.channels;
+    const size_t size = (size_t)samples.count * area * channels;
+    ORW_LOCAL(orw_free) float *x = calloc(size + 1, sizeof *x);
+    if (!x) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
+    for (size_t i = 0; i < size; i++) x[i] = (float)samples.pixels[i] / 127.5f - 1;
+    *share = orw_blank_share(x, samples.count, area, channels, below);
+    return ORW_OK;
+}
+
+/* A judge's mean can hide them, if the other pictures get clearer. */
+static orw_status tell_blanks(const judging *self, char text[ORW_FORMATTED]) {
+    double before = 0, after = 0;
+    ORW_CALL(read_blank_share(self->before, &before));
+    ORW_CALL(read_blank_share(self->after, &after));
+    if (after > before)
+        orw_append(text, ORW_FORMATTED, "%s%.0f%% of the pictures are nearly blank before, %.0f%% after",
+                   *text ? "\n" : "", 100 * before, 100 * after);
+    return ORW_OK;
 }
 
 int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
@@ -109,7 +141,7 @@ int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
     int status = orw_cli_status(orw_samples_read(self.after, &samples));
     if (status == 0) status = judge(&self, settings->keys, &samples, run->quality);
     free(self.table);
-    if (status == 0 || status == ORW_EXIT_STOPPED) return status;
-    orw_warn("the pictures' quality could not be judged; the results do not depend on it");
-    return 0;
+    if (status == ORW_EXIT_STOPPED) return status;
+    if (status != 0) orw_warn("the pictures' quality could not be judged; the results do not depend on it");
+    return orw_cli_status(tell_blanks(&self, run->quality));
 }

@@ -10,6 +10,7 @@
 #define TUNE_HEADING  "# `orw tune` writes this file" /* begins tune.conf */
 #define TUNE_LOCK     ".tune.lock"                    /* in --out; orw.tune takes it too */
 #define TUNE_PIPELINE "pipeline"                      /* in --out: the folder for diffusers */
+#define TUNE_SUMMARY  "tune/summary.txt"              /* in --out */
 /* A line of tune.conf. Folders without it were begun by 0.4.0, and keep its defaults. */
 #define TUNE_DEFAULTS "# The defaults are those of version 0.5."
 
@@ -45,7 +46,7 @@ typedef struct tune_run {
     bool resumed;                /* it starts from a checkpoint, or from the end of a shorter run */
     bool reported;               /* report.html is up to date */
     bool exported;               /* so is the folder for diffusers */
-    char quality[ORW_FORMATTED]; /* lines of the summary; empty: there is no judge */
+    char quality[ORW_FORMATTED]; /* lines of the summary; may be empty */
     orw_cost cost;               /* of the jobs that are not complete; 0 seconds: unknown */
 } tune_run;
 
@@ -71,7 +72,7 @@ int orw_tune_judge_quality(const tune_settings *settings, tune_run *run);
 
 /* summary.c: what the run has achieved, on standard output. */
 orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run);
-/* The same comparison into OUT/tune/summary.txt, with which report.html begins. */
+/* The same comparison into TUNE_SUMMARY, for report.html and the model card. */
 orw_status orw_tune_save_summary(const tune_request *request, const tune_settings *settings, const tune_run *run);
 
 #endif
