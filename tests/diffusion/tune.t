@@ -23,6 +23,9 @@ is "$(grep '^mean reward' o/pipeline/README.md)" "$(echo "$out_of_tune" | grep '
 
 run tune --out o --control
 is "$status $(grep -c exporting tap.err) $(grep -c '^control' o/pipeline/README.md)" "0 0 1" "a finished run is not exported again, but its card gets the control"
+sed -i '1a license: mit' o/pipeline/README.md
+run tune --out o
+is "$status $(grep -c '^control\|^license' o/pipeline/README.md)" "0 2" "without news the card stays as it is"
 echo mine | tee o/pipeline/notes >> o/pipeline/README.md
 run tune --out o --seed 2
 run cmp same/unet/diffusion_pytorch_model.safetensors o/$weights
@@ -34,8 +37,8 @@ base=''
 mkdir -p fetched/models
 cp -r model fetched/models/tiny
 printf 'repository some/net\nlicence mit\n' > fetched/models/tiny.files
-(ORW_DATA=$PWD/fetched base=tiny && export ORW_DATA && tune --out hub > log 2>&1)
-like "$(tr '\n' ' ' < hub/pipeline/README.md)" 'base_model: some/net .*licence (mit)' "the card names a fetched model as the Hub does"
+(ORW_DATA=$PWD/fetched base=tiny && export ORW_DATA && tune --out hub --set experiment.name=other > log 2>&1)
+like "$(tr '\n' ' ' < hub/pipeline/README.md)" 'base_model: some/net .*licence (mit)' "the card names a fetched model as the Hub does, whatever the experiment's name"
 
 tune --out wider --set finetune.blend_until=0.1 > log 2>&1
 base=wider/policy.h5

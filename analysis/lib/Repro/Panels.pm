@@ -134,7 +134,7 @@ sub curves {
     my ($results, $data, $row, $name, @all) = @_;
     my @settings = grep { $_->{first}{method} ne 'best_of_n' } @all or return;
     my ($quantity, $along) = (split(' ', $row->{quantity}), 'update');
-    my $has_only_ends = !grep { @{ $_->{first}{rows} } > 2 } @settings;
+    my $has_only_ends = !grep { @{ $_->{first}{rows} } > 2 || is_search($_) } @settings; # a search ends with its best designs, which continue no curve
     my $by_round = $row->{kind} eq 'rounds' || $has_only_ends && $quantity eq 'reward_mean';
     my @looks = looks_of(@settings);
     my @ours = map { +{ %{ mean_curve($data, "$name." . ($_ + 1) . '.dat', $settings[$_], $quantity, $along, $by_round) }, @{ $looks[$_] } } } 0 .. $#settings;

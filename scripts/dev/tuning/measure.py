@@ -93,7 +93,7 @@ def tuned_policy(out: Path, case: str, variant: str, seed: int) -> tuple[Path, f
         tune(run, case, seed)
     if variant == "control":
         tune(run, case, seed, "--control")
-        return next(run.glob("tune/runs/no-reward/*/policy.h5")), np.nan
+        return next(run.glob("tune/runs/orw-tau0-*/policy.h5")), np.nan
     if variant == "long":
         if not longer.exists():
             Path(shutil.copytree(run, f"{longer}.part", dirs_exist_ok=True)).rename(longer)

@@ -25,19 +25,19 @@ function percent(name, measure) { return range(name, measure, "%.0f", 100) }
 function number(name, measure) { return range(name, measure, "%.2f", 1) }
 
 NR == 1 { for (i = 1; i <= NF; i++) at[$i] = i; next }
-{
+value("count") == 256 {
     seeds[$1]++
     for (column in at) if (value(column) != "nan") note(column, value(column) + 0)
     if (value("pipeline_gain") != "nan") note("kept", value("pipeline_gain") / value("gain"))
-    note("within", value("class_variety") / value("class_variety_before"))
+    if (value("class_variety") != "nan") note("within", value("class_variety") / value("class_variety_before"))
 }
 
 END {
     if (table == "rewards") {
-        print "| reward | seeds | win rate | classified with p ≥ 0.9 | diversity of DINOv2's features | pixel variance, relative | gain in diffusers, relative |\n|---|---|---|---|---|---|---|"
+        print "| reward | seeds | win rate | classified with p ≥ 0.9 | diversity of DINOv2's features | pixel variance, relative | gain kept in diffusers |\n|---|---|---|---|---|---|---|"
         printf "| base model | | | %s | %s | 1 | |\n", percent("green", "sure_before"), number("green", "variety_before")
     } else
-        print "| text | seeds | share of the subject in the base model | after tuning | diversity within the subject, relative | gain in diffusers, relative |\n|---|---|---|---|---|---|"
+        print "| text | seeds | share of the subject in the base model | after tuning | diversity within the subject, relative | gain kept in diffusers |\n|---|---|---|---|---|---|"
     count = split(rows, row, "|")
     for (i = 1; i <= count; i++) {
         split(row[i], part, "=")

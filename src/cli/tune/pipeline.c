@@ -136,9 +136,11 @@ int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune
         return 0;
     }
     int status = orw_cli_status(orw_model_load(policy, &model.network, &model.values, model.digest));
-    if (status == 0) status = orw_cli_status(orw_text_read(ORW_FORMAT("%s/" TUNE_SUMMARY, out), 1 << 20, &summary));
+    if (status == 0)
+        status = orw_cli_status(orw_text_read(ORW_FORMAT("%s/" TUNE_SUMMARY, run->folder), 1 << 20, &summary));
     const card about = {ORW_FORMAT("%s/README.md", folder), summary, settings, model.network};
-    if (status == 0 && !is_current(folder, model.digest)) {
+    const bool stale = status == 0 && !is_current(folder, model.digest);
+    if (stale) {
         orw_log("exporting the policy for diffusers");
         remove_export(fresh);
         status = orw_jobs_capture((const char *const[]){run->orw, "export-weights", policy, fresh, NULL}, NULL);
@@ -148,7 +150,8 @@ int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune
         if (status == 0) status = orw_cli_status(move_export(fresh, folder));
         remove_export(fresh);
     }
-    if (status == 0) status = orw_cli_status(write_card(&about, model.digest));
+    /* Only with news, since the user may have added to its metadata. */
+    if (status == 0 && (stale || run->control_left)) status = orw_cli_status(write_card(&about, model.digest));
     run->exported = status == 0;
     return status;
 }

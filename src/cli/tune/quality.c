@@ -128,7 +128,7 @@ static orw_status tell_blanks(const judging *self, char text[ORW_FORMATTED]) {
     double before = 0, after = 0;
     ORW_CALL(read_blank_share(self->before, &before));
     ORW_CALL(read_blank_share(self->after, &after));
-    if (after > before)
+    if (rint(100 * after) > rint(100 * before))
         orw_append(text, ORW_FORMATTED, "%s%.0f%% of the pictures are nearly blank before, %.0f%% after",
                    *text ? "\n" : "", 100 * before, 100 * after);
     return ORW_OK;

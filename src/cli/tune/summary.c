@@ -163,7 +163,7 @@ orw_status orw_tune_save_summary(const tune_request *request, const tune_setting
     if (!to) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     const orw_status status = print_comparison(to, request, settings, run);
     if (fclose(to) != 0) return orw_error(ORW_ERR_SYSTEM, "out of memory");
-    return status != ORW_OK ? status : orw_replace_file(ORW_FORMAT("%s/" TUNE_SUMMARY, request->out), text, length);
+    return status != ORW_OK ? status : orw_replace_file(ORW_FORMAT("%s/" TUNE_SUMMARY, run->folder), text, length);
 }
 
 orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run) {

@@ -10,7 +10,7 @@
 #define TUNE_HEADING  "# `orw tune` writes this file" /* begins tune.conf */
 #define TUNE_LOCK     ".tune.lock"                    /* in --out; orw.tune takes it too */
 #define TUNE_PIPELINE "pipeline"                      /* in --out: the folder for diffusers */
-#define TUNE_SUMMARY  "tune/summary.txt"              /* in --out */
+#define TUNE_SUMMARY  "../../summary.txt"             /* from a run's folder */
 /* A line of tune.conf. Folders without it were begun by 0.4.0, and keep its defaults. */
 #define TUNE_DEFAULTS "# The defaults are those of version 0.5."
 
@@ -42,7 +42,7 @@ typedef struct tune_run {
     char folder[ORW_OUTPUT];  /* its results */
     char control[ORW_OUTPUT]; /* those of its control; empty: it has none */
     bool complete;
-    bool control_left;           /* the control is not complete */
+    bool control_left;           /* the control was not complete when this command began */
     bool resumed;                /* it starts from a checkpoint, or from the end of a shorter run */
     bool reported;               /* report.html is up to date */
     bool exported;               /* so is the folder for diffusers */
