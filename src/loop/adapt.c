@@ -1,5 +1,6 @@
 /* adapt.c - tau and alpha that follow targets. Tau is a function of the round's rewards, and alpha of the last row of
- * metrics, which every rank and every checkpoint has. So neither needs state of its own. */
+ * metrics, which every rank and every checkpoint has. So neither needs state of its own, nor does the end of
+ * extrapolation. */
 #include "adapt.h"
 
 #include <math.h>
@@ -15,6 +16,14 @@ static double target_ess(const orw_config *config, const orw_method *method) {
 
 static bool has_targets(const orw_config *config) {
     return orw_number_of(config, "weight.target_ess") != 0 || orw_number_of(config, "finetune.target_distance") != 0;
+}
+
+/* A control variate above 1 keeps extrapolating away from the model's own samples, until some of them are noise. */
+static bool stops_extrapolating(const orw_finetune_state *state) {
+    const double rounds = orw_number_of(state->setup->place->config, "finetune.decay_rounds");
+    const orw_method *method = state->setup->method;
+    return method->control_variate > 1 && method->limit != ORW_LIMIT_LOCAL && rounds > 0 &&
+           (double)state->round >= rounds;
 }
 
 const orw_method *orw_adapted_method(const orw_finetune_state *state) {
@@ -94,6 +103,7 @@ static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
 orw_status orw_adapt_and_weigh(orw_finetune_state *state) {
     state->method = *state->setup->method; /* a program may change it between rounds */
     state->method.alpha = next_alpha(state);
+    if (stops_extrapolating(state)) state->method.control_variate = 1;
     ORW_CALL(weigh(state, state->batch));
     return state->pairs ? weigh(state, state->pairs) : ORW_OK; /* these are learnt from, so their tau is logged */
 }

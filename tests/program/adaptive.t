@@ -63,6 +63,11 @@ run decaying --out longer
 is "$status $(grep -c 'changed while' tap.err)" "0 0" "and is not reported as changed"
 "$ORW_ROOT/analysis/steps.pl" export judge --out longer
 is "$(perl -I"$ORW_ROOT/analysis/lib" -MRepro::Runs=read_experiment -e 'print scalar @{ read_experiment("longer", "adaptive")->{settings} }')" 1 "nor left out of the analysis"
+for b in 1 2; do # the model stands still, so only b changes the gradient
+    run decaying --out still$b --set weight.control_variate=$b --set finetune.rate=1e-20 --set weight.target_ess=0 --set finetune.target_distance=0
+    column still$b gradient_norm | tr ' ' '\n' > gradients$b
+done
+is "$(paste gradients1 gradients2 | awk '{ print $1 == $2 }' | xargs)" "0 0 1 1 1" "after that decay, a control variate above 1 becomes 1"
 fails 'finetune.final_share: found 0' "a decay to 0 would waste the later rounds" decaying --out refused --set finetune.final_share=0
 
 fails 'finetune.target_distance.*alpha' "alpha cannot start from 0" tune --out refused --set run.main.alpha=0
