@@ -1,6 +1,6 @@
 /* adapt.c - tau and alpha that follow targets. Tau is a function of the round's rewards, and alpha of the last row of
- * metrics, which every rank and every checkpoint has. So neither needs state of its own, nor does the end of
- * extrapolation. */
+ * metrics, which every rank and every checkpoint has. So neither needs state of its own.
+ * The control variate also changes here: after finetune.decay_rounds it is at most 1. */
 #include "adapt.h"
 
 #include <math.h>
