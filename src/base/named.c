@@ -102,10 +102,20 @@ bool orw_model_is_download(const char *text) {
     return orw_model_is_bare_name(text) ? can_be_fetched(text) : means_repository(text);
 }
 
+/* The Hub allows no -- within an owner or a name. */
+static void name_cached_repository(const char *path, orw_download *origin) {
+    const char *folder = strstr(path, "models--"), *owner = folder ? folder + strlen("models--") : "";
+    const char *dashes = strstr(owner, "--"), *end = owner + strcspn(owner, "/");
+    if (dashes && dashes < end && is_cache(ORW_FORMAT("%.*s", (int)(end - path), path)))
+        snprintf(origin->repository, sizeof origin->repository, "%.*s/%.*s", (int)(dashes - owner), owner,
+                 (int)(end - dashes - 2), dashes + 2);
+}
+
 orw_download orw_model_origin(const char *text) {
     orw_download origin = {"", ""};
     char list[ORW_OUTPUT], line[512];
     if (means_repository(text)) snprintf(origin.repository, sizeof origin.repository, "%s", text);
+    name_cached_repository(orw_home_expand(text), &origin);
     FILE *file = orw_model_is_bare_name(text) && find(text, ".files", orw_file_exists, list) ? fopen(list, "r") : NULL;
     while (file && fgets(line, sizeof line, file))
         if (sscanf(line, "repository %255s", origin.repository) != 1) sscanf(line, "licence %63s", origin.licence);
