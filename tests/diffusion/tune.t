@@ -73,6 +73,9 @@ like "$(variate method)" ' 0$' "and so does another method"
 if [ -d "$ORW_ROOT/data/models/siglip-base" ]; then
     score() { "$orw" tune ./model --text "a photo of an animal" --prepare "$@" > log 2>&1 && sed -n 's/^clip.score = //p; s/^clip.against.*/rivals/p' "$2/tune.conf" | xargs; }
     is "$(score --out text), $(score --out cosine --set clip.score=cosine)" "contrast rivals, cosine" "a text has rivals, unless the user chooses its score"
+    warns() { score "$@" > /dev/null && grep -c 'mode collapse' log; }
+    is "$(warns --out usual --calls 1000) $(warns --out long --calls 3000) $(warns --out held --calls 3000 --alpha 0.3)" "0 1 0" \
+        "a long run for a text without a regulariser gets a warning"
     is "$(score --out named --set clip.model=siglip-base)" "contrast rivals" "and not just its model"
 else
     skip "siglip-base has not been fetched"

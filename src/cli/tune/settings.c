@@ -231,8 +231,16 @@ static orw_status read_positive(const orw_dictionary *keys, const char *key, int
     return *value > 0 ? ORW_OK : orw_error(ORW_ERR_INPUT, "%s: found %d, expected 1 or more", key, *value);
 }
 
-static orw_status set_image_budget(int asked, tune_settings *settings) {
+/* The defaults for a text have no regulariser, which suits only a run of about their length. */
+static void warn_of_collapse(const tune_request *request, const orw_dictionary *keys, int usual, int rounds) {
+    const char *alpha = orw_dictionary_get(keys, "run.main.alpha");
+    if (request->text && !request->alpha && alpha && strcmp(alpha, "0") == 0 && rounds > 2 * usual)
+        orw_warn("--calls: %d rounds at alpha = 0 can end in mode collapse; --alpha 0.3 keeps more diversity", rounds);
+}
+
+static orw_status set_image_budget(const tune_request *request, tune_settings *settings) {
     enum { FEWEST_ROUNDS = 2 };
+    const int asked = request->calls;
     orw_call_schedule s = {0};
     int rounds = 0;
     settings->length_key = "finetune.rounds";
@@ -246,8 +254,10 @@ static orw_status set_image_budget(int asked, tune_settings *settings) {
                          "--calls: found %d, expected at least %ld for two rounds and the evaluations (finetune.batch "
                          "= %d, evaluate.count = %d)",
                          asked, orw_calls_planned(&s, FEWEST_ROUNDS), s.batch, s.evaluate_count);
+    const int usual = rounds;
     if (asked) rounds = asked / s.batch;
     while (asked && orw_calls_planned(&s, rounds) > asked) rounds--;
+    warn_of_collapse(request, settings->keys, usual, rounds);
     settings->calls = orw_calls_planned(&s, rounds);
     settings->schedule = s;
     if (asked) ORW_CALL(orw_dictionary_set(settings->keys, "finetune.call_limit", "%d", asked));
@@ -267,5 +277,5 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(set_options(request, settings));
     ORW_CALL(set_keys(given, settings));
     if (settings->table && !settings->earlier_defaults) ORW_CALL(drop_results(settings->keys));
-    return (settings->table ? set_table_budget : set_image_budget)(request->calls, settings);
+    return settings->table ? set_table_budget(request->calls, settings) : set_image_budget(request, settings);
 }
