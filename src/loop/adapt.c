@@ -1,6 +1,6 @@
 /* adapt.c - tau and alpha that follow targets. Tau is a function of the round's rewards, and alpha of the last row of
  * metrics, which every rank and every checkpoint has. So neither needs state of its own.
- * The control variate also changes here: after finetune.decay_rounds it is at most 1. */
+ * The control variate also changes here: after finetune.decay_rounds it is at most 1 + alpha. */
 #include "adapt.h"
 
 #include <math.h>
@@ -18,12 +18,12 @@ static bool has_targets(const orw_config *config) {
     return orw_number_of(config, "weight.target_ess") != 0 || orw_number_of(config, "finetune.target_distance") != 0;
 }
 
-/* A control variate above 1 keeps extrapolating away from the model's own samples, until some of them are noise. */
-static bool stops_extrapolating(const orw_finetune_state *state) {
+/* On samples of the mean weight, a refresh multiplies an error of the behaviour policy by b / (1 + alpha). Above 1, the
+ * errors grow until some samples are noise. */
+static double limited_control_variate(const orw_finetune_state *state, const orw_method *method) {
     const double rounds = orw_number_of(state->setup->place->config, "finetune.decay_rounds");
-    const orw_method *method = state->setup->method;
-    return method->control_variate > 1 && method->limit != ORW_LIMIT_LOCAL && rounds > 0 &&
-           (double)state->round >= rounds;
+    const bool limited = method->limit != ORW_LIMIT_LOCAL && rounds > 0 && (double)state->round >= rounds;
+    return limited ? fmin(method->control_variate, 1 + method->alpha) : method->control_variate;
 }
 
 const orw_method *orw_adapted_method(const orw_finetune_state *state) {
@@ -103,7 +103,7 @@ static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
 orw_status orw_adapt_and_weigh(orw_finetune_state *state) {
     state->method = *state->setup->method; /* a program may change it between rounds */
     state->method.alpha = next_alpha(state);
-    if (stops_extrapolating(state)) state->method.control_variate = 1;
+    state->method.control_variate = limited_control_variate(state, &state->method);
     ORW_CALL(weigh(state, state->batch));
     return state->pairs ? weigh(state, state->pairs) : ORW_OK; /* these are learnt from, so their tau is logged */
 }

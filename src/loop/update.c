@@ -149,13 +149,15 @@ static orw_status blame_weights(const orw_finetune_state *state, orw_status stat
                      ORW_FORMAT("%s", orw_error_text()), (double)most);
 }
 
-/* The optimiser has the cosine decay, and this is the inverse-time decay that may follow it. */
+/* The optimiser has the cosine decay, and this is the polynomial decay that may follow it. The control variate's errors
+ * grow with the sum of the learning rates, which 1 / step^2 bounds and 1 / step would not. */
 static void decay_further(orw_finetune_state *state) {
     const orw_config *config = state->setup->place->config;
     orw_optimiser *optimiser = state->optimiser;
     const int64_t decay = (int64_t)orw_number_of(config, "finetune.decay_rounds") * state->updates_per_round;
-    if (decay > 0 && optimiser->step > decay)
-        optimiser->rate = orw_config_real(config, "finetune.rate") * (double)decay / (double)optimiser->step;
+    if (decay == 0 || optimiser->step <= decay) return;
+    const double ratio = (double)decay / (double)optimiser->step;
+    optimiser->rate = orw_config_real(config, "finetune.rate") * ratio * ratio;
 }
 
 /* One gradient step with fresh t and x0, summed over shards in the fixed order. */

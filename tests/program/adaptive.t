@@ -55,7 +55,7 @@ is "$(grep -c 'goes on at round 3' tap.err) $(policy resumed)" "1 $(policy whole
 
 decaying() { tune --set finetune.decay_rounds=2 --set finetune.updates_per_round=2 --set finetune.warmup=0 --set finetune.rate=1e-3 --set finetune.final_share=0.2 "$@"; }
 run decaying --out decayed
-is "$(column decayed learning_rate)" "0.0008828 0.0003172 0.00016 0.0001143 8.889e-05" "after finetune.decay_rounds of cosine decay, the learning rate falls as 1 / step"
+is "$(column decayed learning_rate)" "0.0008828 0.0003172 0.000128 6.531e-05 3.951e-05" "after finetune.decay_rounds of cosine decay, the learning rate falls as 1 / step^2"
 run decaying --out longer --set finetune.rounds=2 --set checkpoint.keep=true
 run decaying --out longer --extend
 is "$(grep -c 'rises again' tap.err) $(policy longer)" "0 $(policy decayed)" "so an extended run is the long run"
@@ -63,11 +63,12 @@ run decaying --out longer
 is "$status $(grep -c 'changed while' tap.err)" "0 0" "and is not reported as changed"
 "$ORW_ROOT/analysis/steps.pl" export judge --out longer
 is "$(perl -I"$ORW_ROOT/analysis/lib" -MRepro::Runs=read_experiment -e 'print scalar @{ read_experiment("longer", "adaptive")->{settings} }')" 1 "nor left out of the analysis"
-for b in 1 2; do # the model stands still, so only b changes the gradient
+for b in 1.09 1.1 2; do # the model stands still, so only b changes the gradient
     run decaying --out still$b --set weight.control_variate=$b --set finetune.rate=1e-20 --set weight.target_ess=0 --set finetune.target_distance=0
     column still$b gradient_norm | tr ' ' '\n' > gradients$b
 done
-is "$(paste gradients1 gradients2 | awk '{ print $1 == $2 }' | xargs)" "0 0 1 1 1" "after that decay, a control variate above 1 becomes 1"
+is "$(paste gradients1.09 gradients1.1 gradients2 | awk '{ print ($1 == $2) ($2 == $3) }' | xargs)" "00 00 01 01 01" \
+    "after that decay, the control variate is at most 1 + alpha"
 fails 'finetune.final_share: found 0' "a decay to 0 would waste the later rounds" decaying --out refused --set finetune.final_share=0
 
 fails 'finetune.target_distance.*alpha' "alpha cannot start from 0" tune --out refused --set run.main.alpha=0
