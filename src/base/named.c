@@ -104,11 +104,13 @@ bool orw_model_is_download(const char *text) {
 
 /* The Hub allows no -- within an owner or a name. */
 static void name_cached_repository(const char *path, orw_download *origin) {
-    const char *folder = strstr(path, "models--"), *owner = folder ? folder + strlen("models--") : "";
-    const char *dashes = strstr(owner, "--"), *end = owner + strcspn(owner, "/");
-    if (dashes && dashes < end && is_cache(ORW_FORMAT("%.*s", (int)(end - path), path)))
-        snprintf(origin->repository, sizeof origin->repository, "%.*s/%.*s", (int)(dashes - owner), owner,
-                 (int)(end - dashes - 2), dashes + 2);
+    for (const char *owner = path; (owner = strstr(owner, "models--"));) {
+        owner += strlen("models--");
+        const char *dashes = strstr(owner, "--"), *end = owner + strcspn(owner, "/");
+        if (dashes && dashes < end && is_cache(ORW_FORMAT("%.*s", (int)(end - path), path)))
+            snprintf(origin->repository, sizeof origin->repository, "%.*s/%.*s", (int)(dashes - owner), owner,
+                     (int)(end - dashes - 2), dashes + 2);
+    }
 }
 
 orw_download orw_model_origin(const char *text) {

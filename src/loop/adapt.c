@@ -18,12 +18,14 @@ static bool has_targets(const orw_config *config) {
     return orw_number_of(config, "weight.target_ess") != 0 || orw_number_of(config, "finetune.target_distance") != 0;
 }
 
-/* On samples of the mean weight, a refresh multiplies an error of the behaviour policy by b / (1 + alpha). Above 1, the
- * errors grow until some samples are noise. */
+/* On samples of the mean weight W, a refresh multiplies an error of the behaviour policy by b W / (W + alpha). Above 1,
+ * the errors grow until some samples are noise. For raw weights W may be large, so only b = 1 is safe. */
 static double limited_control_variate(const orw_finetune_state *state, const orw_method *method) {
-    const double rounds = orw_number_of(state->setup->place->config, "finetune.decay_rounds");
+    const orw_config *config = state->setup->place->config;
+    const double rounds = orw_number_of(config, "finetune.decay_rounds");
+    const bool raw = method->normalise == ORW_NORMALISE_NONE && target_ess(config, method) == 0;
     const bool limited = method->limit != ORW_LIMIT_LOCAL && rounds > 0 && (double)state->round >= rounds;
-    return limited ? fmin(method->control_variate, 1 + method->alpha) : method->control_variate;
+    return limited ? fmin(method->control_variate, raw ? 1 : 1 + method->alpha) : method->control_variate;
 }
 
 const orw_method *orw_adapted_method(const orw_finetune_state *state) {

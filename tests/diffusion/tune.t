@@ -39,9 +39,11 @@ cp -r model fetched/models/tiny
 printf 'repository some/net\nlicence mit\n' > fetched/models/tiny.files
 (ORW_DATA=$PWD/fetched base=tiny && export ORW_DATA && tune --out hub --set experiment.name=other > log 2>&1)
 like "$(tr '\n' ' ' < hub/pipeline/README.md)" 'base_model: some/net .*licence (mit)' "the card names a fetched model as the Hub does, whatever the experiment's name"
-mkdir -p models--an-owner--a-net/blobs models--an-owner--a-net/snapshots
-cp -r model models--an-owner--a-net/snapshots/abc
-(base=$PWD/models--an-owner--a-net/snapshots/abc && tune --out cached > log 2>&1)
+cache=$PWD/my-models--old/models--an-owner--a-net
+mkdir -p "$cache/refs" "$cache/snapshots"
+cp -r model "$cache/snapshots/abc"
+echo abc > "$cache/refs/main"
+(base=$cache && tune --out cached > log 2>&1)
 is "$(grep -e base_model -e models-- cached/pipeline/README.md)" "base_model: an-owner/a-net" "and one from Hugging Face's cache, where Python's package gets it"
 
 tune --out wider --set finetune.blend_until=0.1 > log 2>&1

@@ -63,12 +63,16 @@ run decaying --out longer
 is "$status $(grep -c 'changed while' tap.err)" "0 0" "and is not reported as changed"
 "$ORW_ROOT/analysis/steps.pl" export judge --out longer
 is "$(perl -I"$ORW_ROOT/analysis/lib" -MRepro::Runs=read_experiment -e 'print scalar @{ read_experiment("longer", "adaptive")->{settings} }')" 1 "nor left out of the analysis"
-for b in 1.09 1.1 2; do # the model stands still, so only b changes the gradient
-    run decaying --out still$b --set weight.control_variate=$b --set finetune.rate=1e-20 --set weight.target_ess=0 --set finetune.target_distance=0
-    column still$b gradient_norm | tr ' ' '\n' > gradients$b
-done
-is "$(paste gradients1.09 gradients1.1 gradients2 | awk '{ print ($1 == $2) ($2 == $3) }' | xargs)" "00 00 01 01 01" \
-    "after that decay, the control variate is at most 1 + alpha"
+same_gradients() { # same_gradients NORMALISE B1 B2 B3: by round, do neighbours agree? The model stands still, so only b changes the gradient.
+    for b in "$2" "$3" "$4"; do
+        decaying --out "$1$b" --set "weight.normalise=$1" --set "weight.control_variate=$b" --set finetune.rate=1e-20 --set weight.target_ess=0 \
+            --set finetune.target_distance=0 > log 2>&1
+        column "$1$b" gradient_norm | tr ' ' '\n' > "gradients$b"
+    done
+    paste "gradients$2" "gradients$3" "gradients$4" | awk '{ print ($1 == $2) ($2 == $3) }' | xargs
+}
+is "$(same_gradients mean 1.09 1.1 2)" "00 00 01 01 01" "after that decay, the control variate is at most 1 + alpha"
+is "$(same_gradients none 0.99 1 2)" "00 00 01 01 01" "or 1 for raw weights"
 fails 'finetune.final_share: found 0' "a decay to 0 would waste the later rounds" decaying --out refused --set finetune.final_share=0
 
 fails 'finetune.target_distance.*alpha' "alpha cannot start from 0" tune --out refused --set run.main.alpha=0

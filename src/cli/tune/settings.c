@@ -83,8 +83,9 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
     char path[ORW_OUTPUT];
     if (strncmp(source, "table:", 6) == 0) return start_from_data("table", source + 6, settings);
     if (strncmp(source, "folder:", 7) == 0) return start_from_data("folder", source + 7, settings);
-    /* A user's folder called "photos" is not the model of that name. */
-    if (orw_cli_is_folder(source) && !orw_is_pipeline(source)) return start_from_data("folder", source, settings);
+    /* A user's folder called "photos" is not the model of that name. The Hub's cache has refs/main. */
+    const bool model = orw_is_pipeline(source) || orw_file_exists(ORW_FORMAT("%s/refs/main", source));
+    if (orw_cli_is_folder(source) && !model) return start_from_data("folder", source, settings);
     ORW_CALL(orw_model_locate(source, path));
     if (!orw_file_exists(path))
         return orw_error(ORW_ERR_INPUT,
