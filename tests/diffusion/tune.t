@@ -78,6 +78,8 @@ if [ -d "$ORW_ROOT/data/models/siglip-base" ]; then
     warns() { score "$@" > /dev/null && grep -c 'mode collapse' log; }
     is "$(warns --out usual --calls 1000) $(warns --out long --calls 3000) $(warns --out held --calls 3000 --alpha 0.3)" "0 1 0" \
         "a long run for a text without a regulariser gets a warning"
+    is "$(warns --out rounds --set finetune.rounds=30) $(warns --out chosen --calls 3000 --alpha 0)" "1 0" \
+        "however its length is set, unless the user has chosen alpha"
     is "$(score --out named --set clip.model=siglip-base)" "contrast rivals" "and not just its model"
 else
     skip "siglip-base has not been fetched"

@@ -232,13 +232,6 @@ static orw_status read_positive(const orw_dictionary *keys, const char *key, int
     return *value > 0 ? ORW_OK : orw_error(ORW_ERR_INPUT, "%s: found %d, expected 1 or more", key, *value);
 }
 
-/* The defaults for a text have no regulariser, which suits only a run of about their length. */
-static void warn_of_collapse(const tune_request *request, const orw_dictionary *keys, int usual, int rounds) {
-    const char *alpha = orw_dictionary_get(keys, "run.main.alpha");
-    if (request->text && !request->alpha && alpha && strcmp(alpha, "0") == 0 && rounds > 2 * usual)
-        orw_warn("--calls: %d rounds at alpha = 0 can end in mode collapse; --alpha 0.3 keeps more diversity", rounds);
-}
-
 static orw_status set_image_budget(const tune_request *request, tune_settings *settings) {
     enum { FEWEST_ROUNDS = 2 };
     const int asked = request->calls;
@@ -255,16 +248,25 @@ static orw_status set_image_budget(const tune_request *request, tune_settings *s
                          "--calls: found %d, expected at least %ld for two rounds and the evaluations (finetune.batch "
                          "= %d, evaluate.count = %d)",
                          asked, orw_calls_planned(&s, FEWEST_ROUNDS), s.batch, s.evaluate_count);
-    const int usual = rounds;
     if (asked) rounds = asked / s.batch;
     while (asked && orw_calls_planned(&s, rounds) > asked) rounds--;
-    warn_of_collapse(request, settings->keys, usual, rounds);
     settings->calls = orw_calls_planned(&s, rounds);
     settings->schedule = s;
     if (asked) ORW_CALL(orw_dictionary_set(settings->keys, "finetune.call_limit", "%d", asked));
     if (asked && !orw_dictionary_get(settings->keys, "checkpoint.rounds")) /* so that a kill wastes few calls */
         ORW_CALL(orw_dictionary_set(settings->keys, "checkpoint.rounds", "1"));
     return orw_dictionary_set(settings->keys, settings->length_key, "%d", rounds);
+}
+
+/* The defaults for a text have no regulariser, which suits only a run of about their length. */
+static orw_status warn_of_collapse(const tune_request *request, const orw_dictionary *keys, int default_rounds) {
+    const char *alpha = orw_dictionary_get(keys, "run.main.alpha");
+    int rounds = 0;
+    ORW_CALL(orw_dictionary_int(keys, "finetune.rounds", 0, &rounds));
+    if (request->text && !request->alpha && alpha && strcmp(alpha, "0") == 0 && rounds > 2 * default_rounds)
+        orw_warn("%d rounds at alpha = 0 can end in mode collapse; a new run with --alpha 0.3 keeps more diversity",
+                 rounds);
+    return ORW_OK;
 }
 
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
@@ -276,7 +278,11 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(set_source(request, given, settings));
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
+    int default_rounds = 0;
+    ORW_CALL(orw_dictionary_int(settings->keys, "finetune.rounds", 0, &default_rounds));
     ORW_CALL(set_keys(given, settings));
     if (settings->table && !settings->earlier_defaults) ORW_CALL(drop_results(settings->keys));
-    return settings->table ? set_table_budget(request->calls, settings) : set_image_budget(request, settings);
+    if (settings->table) return set_table_budget(request->calls, settings);
+    ORW_CALL(set_image_budget(request, settings));
+    return warn_of_collapse(request, settings->keys, default_rounds);
 }
