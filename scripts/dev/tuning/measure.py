@@ -3,6 +3,7 @@
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
 CASE-control is the run that `--control` adds, whose weights go to random samples. CASE-long continues a copy to four times the calls.
+CASE-regularised is a new run of that length with `--alpha 0.3`, which docs/tune.md advises for a text.
 It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` needs diffusers too.
 OUT keeps the samples as CASE-SEED-COUNT.npy, for `orw grid` and `orw distance`.
 
@@ -31,7 +32,7 @@ ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
 REWARDS = {"jpeg_size": "jpeg_size"}
 REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "centre", "contrast")}
 SUBJECTS = {name: f"a photo of a {name}" for name in ("horse", "dog", "ship", "truck", "cat", "deer")} | {"airplane": "a photo of an airplane"}
-VARIANTS = ["", "-control", "-long"]
+VARIANTS = ["", "-control", "-long", "-regularised"]
 JUDGED = ["sure", "variety", "class_variety", "share"]
 COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in JUDGED for when in ("_before", "")), "gain", "pipeline_gain"]
 NOISE = 90006
@@ -96,10 +97,10 @@ def tuned_policy(out: Path, case: str, variant: str, seed: int) -> tuple[Path, f
         tune(run, case, seed, "--control")
         return next(run.glob("tune/runs/orw-tau0-*/policy.h5")), np.nan
     if variant:
-        if not longer.exists():
+        if variant == "long" and not longer.exists():
             Path(shutil.copytree(run, f"{longer}.part", dirs_exist_ok=True)).rename(longer)
         calls = re.findall(r"reward calls +at most (\d+)", (run / "tune/summary.txt").read_text())[0]
-        tune(longer, case, seed, "--calls", 4 * int(calls))
+        tune(longer, case, seed, "--calls", 4 * int(calls), *(["--alpha", 0.3] if variant == "regularised" else []))
         return longer / "policy.h5", np.nan
     return run / "policy.h5", (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
 

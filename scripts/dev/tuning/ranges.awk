@@ -4,7 +4,7 @@ BEGIN {
     if (table == "rewards")
         rows = "jpeg_size-control=random|green=green|centre=a bright centre|contrast=contrast|jpeg_size=small files|centre-long=a bright centre, four times the calls|jpeg_size-long=small files, four times the calls"
     else
-        rows = "cat=a photo of a cat|deer=a photo of a deer|airplane=a photo of an airplane|cat-long=the cat, four times the calls|cat-control=the cat's control, a random reward"
+        rows = "cat=a photo of a cat|deer=a photo of a deer|airplane=a photo of an airplane|cat-long=the cat, four times the calls|cat-regularised=the cat, four times the calls with `--alpha 0.3`|cat-control=the cat's control, a random reward"
 }
 
 function value(column) { return $at[column] }
