@@ -13,7 +13,7 @@ use Repro::Measure qw(values_of);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(read_table);
 use Repro::Verdicts qw(best_case);
-use Repro::Words qw(for_data labels_of percent short with_interval);
+use Repro::Words qw(check_words for_data labels_of percent short with_interval);
 our @EXPORT_OK = qw(has_enough_seeds control_sentence short_look summary_lines);
 
 sub seeds_of { my ($setting) = @_; return scalar keys %{ $setting->{by_seed} } }
@@ -62,12 +62,8 @@ sub short_look {
 sub open_sentence {
     my ($results, $verdict) = @_;
     my ($check, @others) = grep { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $verdict->{verdict} eq 'inconclusive' ? @{ $verdict->{checks} } : () or return;
-    my $words = for_data(($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity}, $check->{settings}[0]{first});
-    my %value = (end => '', base => "the base model's ", relative => 'ratio to the base model in ', kept => 'share of the gain kept in ',
-        at_equal_reward => 'difference at equal reward in ');
     my $count = @others ? (@others + 1) . ' intervals contain their thresholds. One of them' : 'One interval contains its threshold';
-    return sprintf '%s: %s%s, %s, is %s, and should be %s %s.', $count, $value{ $check->{value} } // "$check->{value} in ", $words,
-        join(' against ', labels_of(@{ $check->{settings} })), with_interval($check), @$check{qw(test bound)};
+    return sprintf '%s: %s, is %s, and should be %s %s.', $count, check_words($results, $check), with_interval($check), @$check{qw(test bound)};
 }
 
 # What the paper's own settings gave, where the verdict rests on others.

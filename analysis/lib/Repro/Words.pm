@@ -10,7 +10,7 @@ use Repro::Controls qw(is_control);
 use Repro::Rows qw(has_rows);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(alpha_words figure_labels floor short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words);
+our @EXPORT_OK = qw(alpha_words check_words figure_labels floor short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words);
 
 sub floor { my ($x) = @_; return int($x) - ($x < int $x) }
 sub decimals { my ($x, $digits) = @_; return $x ? max(0, $digits - 1 - floor(log(abs $x) / log 10 + 1e-9)) : 0 }
@@ -127,6 +127,15 @@ sub figure_labels {
     my @settings = @_;
     my %name = (orw => 'ORW', raft => 'RAFT', reft => 'ReFT');
     return map { s/\A(orw|raft|reft)\b/$name{$1}/r } labels_of(@settings);
+}
+
+# What a check measures, and of which settings.
+sub check_words {
+    my ($results, $check) = @_;
+    my $words = for_data(($results->{quantities}{ $check->{quantity} } // {})->{words} // $check->{quantity}, $check->{settings}[0]{first});
+    my %value = (end => '', base => "the base model's ", relative => 'ratio to the base model in ', kept => 'share of the gain kept in ',
+        at_equal_reward => 'difference at equal reward in ');
+    return ($value{ $check->{value} } // "$check->{value} in ") . "$words, " . join ' against ', labels_of(@{ $check->{settings} });
 }
 
 1;
