@@ -97,7 +97,9 @@ sub summary_table {
         my $cell = sub {
             my ($settings) = @_;
             my $applies = $falls_short && any { $_->{experiment} eq $row->{experiment} && $_->{case} eq $last->{case} } answers_of($claim->{id}, $settings, @findings);
-            return join '; ', map { short_answer($_, $applies && (any { $_ eq $row->{experiment} } @{ $_->{experiments} }) && cell($row->{caveat})) } summary_of($claim->{id}, $settings, @findings);
+            my @groups = summary_of($claim->{id}, $settings, @findings);
+            return join +(any { @{ $_->{parts} } } @groups) ? '<br>' : '; ',
+                map { short_answer($_, $applies && (any { $_ eq $row->{experiment} } @{ $_->{experiments} }) && cell($row->{caveat})) } @groups;
         };
         line(cell("$claim->{id} $claim->{title}"), cell($row->{paper}), cell($here), map { $cell->($_) } qw(stated changed));
     }

@@ -139,6 +139,8 @@ like "$("$steps" summary --out borderline)" "One interval contains its threshold
 like "$(grep 'most of the gain' borderline/figures/findings.tsv)" "inconclusive.*50 ± 27% .*bound of 50%.*paper's 86%" "an open statement gives its number, and what that excludes"
 steered borderline 0.4 0.4:0.01 0.4 0.45:0.1
 like "$("$steps" summary --out borderline)" "2 intervals contain their thresholds. One of them: share of the gain" "and counts several"
+like "$(grep 'class diverse' borderline/figures/findings.tsv)" "difference in diversity within the class, α = 0.4 against α = 0: .* contains 0" \
+    "a statement with several checks names the open one"
 
 scenes() { # scenes OUT RAFT'S_SCORE ORW'S_PIXEL_VARIANCE
     world "$1" text_image <<END

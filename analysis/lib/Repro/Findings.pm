@@ -9,7 +9,7 @@ use Exporter 'import';
 use List::Util qw(any first uniq);
 use Repro::Table qw(make_folder number read_table write_table);
 use Repro::Verdicts qw(best_case worst);
-use Repro::Words qw(percent with_interval);
+use Repro::Words qw(check_words percent with_interval);
 our @EXPORT_OK = qw(findings_of write_findings read_findings answers_of statements_of summary_of);
 
 use constant WHOLE => 'the whole claim';
@@ -34,18 +34,19 @@ sub why_open {
 
 # Nothing if the case has no check of this statement's own.
 sub answer_statement {
-    my ($case, $statement, @all) = @_;
+    my ($results, $case, $statement, @all) = @_;
     my @tested = grep { $_->{role} =~ /\A(?:claim|judge)\z/ && $_->{test} ne '' } @{ $case->{checks} };
     my @own = grep { names_check($statement, $_) } @tested or return;
     my @shared = grep { my $check = $_; !any { names_check($_, $check) } @all } @tested;
     my $outcome = worst(@own, @shared);
     my $open = first { $_->{outcome} eq 'unclear' && $_->{n} == $_->{seeds} } $outcome eq 'open' ? @own : ();
-    return { statement => $statement->{statement}, answer => $ANSWER{$outcome}, open => $open && why_open($statement, $open),
+    my $which = $open && @own > 1 ? check_words($results, $open) . ': ' : '';
+    return { statement => $statement->{statement}, answer => $ANSWER{$outcome}, open => $open && $which . why_open($statement, $open),
         short => $statement->{short} =~ s/\{bound\}/in_unit($statement, $own[0]{bound})/er };
 }
 
 sub findings_of_verdict {
-    my ($verdict, $model, @statements) = @_;
+    my ($results, $verdict, $model, @statements) = @_;
     my @findings;
     for my $settings (qw(stated changed)) {
         my %where = (claim => $verdict->{claim}, experiment => $verdict->{experiment}, model => $model, settings => $settings);
@@ -56,7 +57,7 @@ sub findings_of_verdict {
         }
         my $answer = { 'not reproduced' => 'no', inconclusive => 'inconclusive' }->{ $case->{verdict} } // 'yes';
         push @findings, { %where, statement => WHOLE, answer => $answer, map { $_ => $case->{$_} } qw(case changes here hacking) },
-            map { +{ %where, %$_, case => $case->{case} } } map { answer_statement($case, $_, @statements) } @statements;
+            map { +{ %where, %$_, case => $case->{case} } } map { answer_statement($results, $case, $_, @statements) } @statements;
     }
     return map { my $finding = $_; +{ map { $_ => ($finding->{$_} // '') =~ s/\A-\z//r } @COLUMNS } } @findings;
 }
@@ -68,7 +69,7 @@ sub findings_of {
     my %name = map { ("$_->{name} $_->{base}" => $_->{short}) } read_table("$results->{home}/experiments.tsv", qw(name short base));
     return map {
         my $verdict = $_;
-        findings_of_verdict($verdict, $name{"$verdict->{experiment} $verdict->{model}"} // $verdict->{model}, grep { $_->{claim} eq $verdict->{claim} } @statements)
+        findings_of_verdict($results, $verdict, $name{"$verdict->{experiment} $verdict->{model}"} // $verdict->{model}, grep { $_->{claim} eq $verdict->{claim} } @statements)
     } @verdicts;
 }
 

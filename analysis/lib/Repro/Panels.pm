@@ -71,7 +71,7 @@ sub mean_curve {
     my %at;
     push @{ $at{ $_->[0] } }, $_->[1] for map { points_of($runs[$_], $quantity, $along, $rounds[$_]) } 0 .. $#runs;
     my @rows = map { my $found = interval(@{ $at{$_} }); [ $_, @$found{qw(mean n low high)}, $found->{half} // 0 ] } sort { $a <=> $b } keys %at;
-    my $is_sparse = $by_round && !@rounds && @rows < 4 && $runs[0]{rows}[-1]{round} > $#rows; # a line would invent the rounds between
+    my $is_sparse = $by_round && !@rounds && @rows < 4 && ($runs[0]{rows}[-1]{round} // 0) > $#rows; # a line would invent the rounds between
     return stored($data, $file, [ $along, qw(mean n low high half) ], \@rows, dy => 6, interval => $is_sparse ? 'bars' : 'band', marks => 'some', no_line => $is_sparse,
         block => @rounds ? ($rounds[0][1] // [1])->[0] : 0);
 }
