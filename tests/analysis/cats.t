@@ -10,7 +10,7 @@ cp "$folder/evidence.checks.tsv" out/steering-cats/experiment.checks.tsv
 
 judge() { # judge COLUMNS_AT_ALPHA_0 COLUMNS_OF_THE_CONTROLS
     "$ORW_ROOT/tests/analysis/world.pl" out steering-cats 5 << END
-* reward=clip $(cat keys) reward_mean:0.4:0.4 distance:0:0.01 pairwise_variance:0.24:0.23
+* reward=clip $(cat keys) round:0:16:0 reward_mean:0.4:0.4 distance:0:0.01 pairwise_variance:0.24:0.23
 * dino_share:0.1:0.1 dino_sure:0.5:0.5 dino_variety:0.77:0.7 dino_class_variety:0.6:0.55
 orw orw 0 reward_mean:0.4:0.98 dino_share:0.1:0.9 $1
 orw orw 1 reward_mean:0.4:0.9 dino_share:0.1:0.6
@@ -26,6 +26,14 @@ judge "$collapsed" ''
 is "$status $err" "0 " "every check is judged"
 is "$(verdict C6)" "reproduced with changes: other negative prompts" "the configuration changes only the negative text"
 is "$(verdict 'α = 0 collapses') $(verdict 'α = 1 keeps the samples diverse')" "holds holds" "one picture at α = 0 is a collapse, which α = 1 prevents"
+if command -v gnuplot > /dev/null; then
+    svg_only
+    "$ORW_ROOT/analysis/steps.pl" draw --out out --only steering-cats/figure-cats > /dev/null
+    is "$(tail -q -n 1 out/figures/data/steering-cats/figure-cats-?.1.dat | cut -f 1,2 | xargs)" "16 0.981 16 0.901 16 0.501 16 0.261" \
+        "the figure has reward, share of cats, quality and diversity by round"
+else
+    skip "the figure needs gnuplot"
+fi
 judge 'dino_variety:0.77:0.5 dino_class_variety:0.6:0.5' ''
 is "$(verdict 'α = 0 collapses')" fails "varied cats are no collapse"
 judge "$collapsed" 'dino_share:0.1:0.95'

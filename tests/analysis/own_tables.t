@@ -39,6 +39,9 @@ figure() { printf 'name,kind,quantity,runs,value\n%s\n' "$1" > $figures && steps
 figure 'x,frontier,update reward_mean'
 is "$(tail -q -n +2 out/figures/data/mine/x*.dat | cut -f 1,2 | xargs)" "0 0 1 100 0.25 100 0 0" "a frontier has the path of α = 0, the end of α = 1, and the base model"
 exists out/figures/mine/x.svg "and is drawn"
+figure 'x,curves,update reward_mean,a:1'
+is "$(tail -n +2 out/figures/data/mine/x.1.dat | cut -f 1,2 | xargs)" "0 0 0.249 100 0.25 100 0.251 100" "a second quantity is a curve's horizontal axis"
+fails "line 2: quantity" "a third" figure 'x,curves,update reward_mean update'
 like "$(figure x,curves,reward_maen)" "not drawn: x: .*'reward_maen'" "a misspelt quantity is named"
 like "$(figure x,curves,reward_mean,b)" "not drawn: x: .* b$" "so are missing runs"
 like "$(figure x,alpha,reward_mean,a:0)" "not drawn: x: .*alpha" "and a kind that needs more of them"

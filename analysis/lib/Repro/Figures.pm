@@ -40,7 +40,8 @@ sub check_users_row {
     my ($row) = @_;
     my $expect = sub { my ($column, $what, $good) = @_; refuse($row, "$column: found '$row->{$column}', expected $what") unless $good };
     my @quantities = split ' ', $row->{quantity};
-    my $count = { pairs => 2, frontier => 2, tradeoff => 2, samples => 0, rounds => min(2, @quantities || 1), table => @quantities || 1 }->{ $row->{kind} } // 1;
+    my $some = @quantities || 1;
+    my $count = { pairs => 2, frontier => 2, tradeoff => 2, samples => 0, curves => min(2, $some), rounds => min(2, $some), table => $some }->{ $row->{kind} } // 1;
     $expect->('name', 'up to 64 letters, digits, _ and -', scalar $row->{name} =~ /\A\w[\w-]{0,63}\z/a);
     $expect->('kind', 'curves, rounds, alpha, pairs, frontier, tradeoff, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
     $expect->('quantity', "$count of the columns of the evaluations", @quantities == $count);
