@@ -85,23 +85,33 @@ sub short_answer {
     return join ', ', $parts ? ($on || (), $parts) : join(' ', answer($group->{answer}, $group->{experiments}[0]), $on || ()), $caveat || ();
 }
 
+# A row of summary.tsv with its text, and with the case whose answer gets its caveat, if any.
+sub filled {
+    my ($row, @checks) = @_;
+    my ($text, $last) = with_numbers($row, @checks);
+    my $falls_short = $row->{caveat} && $last && (number($last->{high}) // 9**9**9) < $last->{paper};
+    return { %$row, text => $text, short_case => $falls_short ? $last->{case} : undef };
+}
+
+sub answers_cell {
+    my ($claim, $settings, $rows, @findings) = @_;
+    my %case = map { $_->{experiment} => $_->{case} } answers_of($claim, $settings, @findings);
+    my %caveat = map { $_->{experiment} => cell($_->{caveat}) } grep { defined $_->{short_case} && $_->{short_case} eq ($case{ $_->{experiment} } // '') } @$rows;
+    my @groups = summary_of($claim, $settings, @findings);
+    return join +(any { @{ $_->{parts} } } @groups) ? '<br>' : '; ', map { short_answer($_, first { defined } @caveat{ @{ $_->{experiments} } }) } @groups;
+}
+
 sub summary_table {
     my @findings = read_findings("$folder/evidence/findings.tsv");
     my @checks = read_table("$folder/evidence/claims.tsv", qw(claim experiment quantity value setting paper ours low high case));
-    my %row = map { $_->{claim} => $_ } read_table("$FindBin::RealBin/summary.tsv", qw(claim experiment paper here caveat));
+    my @all = read_table("$FindBin::RealBin/summary.tsv", qw(claim experiment paper here caveat));
+    my %found = map { ("$_->{claim} $_->{experiment}" => 1) } @findings;
     head('claim', 'the paper', 'here', @SETTINGS);
     for my $claim (claims_by_number()) {
-        my $row = $row{ $claim->{id} };
-        my ($here, $last) = (any { $_->{claim} eq $claim->{id} && $_->{experiment} eq $row->{experiment} } @findings) ? with_numbers($row, @checks) : '-';
-        my $falls_short = $row->{caveat} && $last && (number($last->{high}) // 9**9**9) < $last->{paper};
-        my $cell = sub {
-            my ($settings) = @_;
-            my $applies = $falls_short && any { $_->{experiment} eq $row->{experiment} && $_->{case} eq $last->{case} } answers_of($claim->{id}, $settings, @findings);
-            my @groups = summary_of($claim->{id}, $settings, @findings);
-            return join +(any { @{ $_->{parts} } } @groups) ? '<br>' : '; ',
-                map { short_answer($_, $applies && (any { $_ eq $row->{experiment} } @{ $_->{experiments} }) && cell($row->{caveat})) } @groups;
-        };
-        line(cell("$claim->{id} $claim->{title}"), cell($row->{paper}), cell($here), map { $cell->($_) } qw(stated changed));
+        my @declared = grep { $_->{claim} eq $claim->{id} } @all;
+        my @rows = map { filled($_, @checks) } grep { $found{"$_->{claim} $_->{experiment}"} } @declared;
+        line(cell("$claim->{id} $claim->{title}"), cell($declared[0]{paper}), join('<br>', map { cell($_->{text}) } @rows) || '-',
+            map { answers_cell($claim->{id}, $_, \@rows, @findings) } qw(stated changed));
     }
     return;
 }
