@@ -21,6 +21,10 @@ c6() { summary | grep '^| C6 '; }
 like "$(c6)" '| trucks [^|]*<br>cats .*| on trucks[^|]*less than in the paper<br>on cats[^|]*less than in the paper |' "two experiments have a line each"
 sed -i '/^C6\treward_mean\torw:1 against orw:0\t/s/\t0\.59[0-9]*\t/\t0.9\t/' public/evidence/claims.tsv
 like "$(c6)" 'less than in the paper<br>on cats[^|]*\* |$' "and each has its own caveat"
+sed -i '/\tsteering-cats\t/d' public/evidence/findings.tsv
+like "$(c6 | grep -v cats)" '| trucks go ' "an experiment that is not published has no line"
+sed -i '/^C6\t/d' public/evidence/findings.tsv
+like "$(c6)" '| - | not run | not run |$' "and a claim without one is not run"
 found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --frob 2>&1)
 is $? 2 "an unknown argument is refused"
 mkdir -p tree/scripts/dev tree/docs
