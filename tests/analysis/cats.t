@@ -37,5 +37,5 @@ fi
 judge 'dino_variety:0.77:0.5 dino_class_variety:0.6:0.5' ''
 is "$(verdict 'α = 0 collapses')" fails "varied cats are no collapse"
 judge "$collapsed" 'dino_share:0.1:0.95'
-is "$(verdict 'The text steers')" fails "cats that the control draws too do not count"
+is "$(verdict 'The reward and')" fails "cats that the control draws too do not count"
 done_testing

@@ -47,6 +47,9 @@ digits open watched_p_even:0.5:0.98
 like "$("$steps" summary --out open | sed -n 3p)" '3 intervals contain their thresholds\. One of them: p(even), .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
 digits open judge_confidence:0.9:0.81
 like "$("$steps" summary --out open)" "threshold: ratio to the base model in the judge's confidence" "and names a relative value in words"
+unlike "$("$steps" summary --out open)" 'judge rejects' "an undecided judge rejects nothing"
+digits rejected judge_confidence:0.9:0.5
+like "$("$steps" summary --out rejected | sed -n 3p)" 'judge rejects the samples' "the terminal says why a claim fails although its reward is high"
 world rows mine <<END
 orw orw 0 variety:1:0.5
 END

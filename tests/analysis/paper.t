@@ -36,6 +36,9 @@ is "$(awk -F '\t' '$1 == "legend" && $2 !~ /^paper/ { print $3 }' out/figures/st
 
 order() { perl -0ne 's/<details.*?<\/details>//gs; print join " ", grep { defined } /<table class=(claims)|<(?:figure|div class=verdict) id="(.*?)"/g' "$1/report.html"; }
 is "$(order out)" "claims target_image-figure-2 target_image-C7 steering-figure-11" "the report has a line per claim, then each figure with its verdicts"
+cp -R out two && cp -R two/figures/data/steering two/figures/data/steering-cats
+"$steps" draw report --out two --only steering-cats/figure-11 > /dev/null
+is "$(grep -o '<h3>Figure [^<]*' two/report.html | sed 's/:[^(]*//' | paste -sd '|')" "<h3>Figure 2|<h3>Figure 11(trucks)|<h3>Figure 11(cats)" "figures of one title name their models"
 
 # Only Perl's own modules that Debian's perl-base has, and no gnuplot.
 mkdir few && ln -s "$(command -v perl)" few

@@ -18,7 +18,7 @@ like "$(summary | grep '^| C2 ')" '0\.87 | ..no.*| ..yes.*at a cost' "it shows b
 sed -i '/^C2\tp_even\tlogit:0.8\t/s/\t0\.87[0-9]*\t0\.86[0-9]*\t0\.87[0-9]*\t/\t0.99\t0.98\t1\t/' public/evidence/claims.tsv
 like "$(summary | grep '^| C2 ' | grep -v 'at a cost')" 'p(even) 0\.99 ' "whose numbers and caveat follow the checks"
 c6() { summary | grep '^| C6 '; }
-like "$(c6)" '| trucks [^|]*<br>cats .*| on trucks[^|]*less than in the paper<br>on cats[^|]*less than in the paper |' "two experiments have a line each"
+like "$(c6)" '| trucks [^|]*<br>cats.*| on trucks[^|]*less than in the paper<br>on cats[^|]*less than in the paper |' "two experiments have a line each"
 sed -i '/^C6\treward_mean\torw:1 against orw:0\t/s/\t0\.59[0-9]*\t/\t0.9\t/' public/evidence/claims.tsv
 like "$(c6)" 'less than in the paper<br>on cats[^|]*\* |$' "and each has its own caveat"
 sed -i '/\tsteering-cats\t/d' public/evidence/findings.tsv

@@ -62,6 +62,18 @@ sub figure {
         @plots, @sheets ? tag('div class="row' . (@sheets < 3 && !@panels ? ' few"' : '"'), @sheets) : (), tag('figcaption', $caption));
 }
 
+# These figures, with the model in each title that several of them have.
+sub told_apart {
+    my ($results, @figures) = @_;
+    my %short = map { $_->{name} => $_->{short} } read_table("$results->{home}/experiments.tsv", qw(name short));
+    my %count;
+    $count{ $_->{title}[0][0] }++ for @figures;
+    return map {
+        my ($title, $name) = ($_->{title}[0][0], $_->{experiment}{name});
+        $count{$title} > 1 ? { %$_, title => [ [ "$title (" . ($short{$name} // $name) . ')' ] ] } : $_
+    } @figures;
+}
+
 sub placed { my ($place, @figures) = @_; return grep { $_->{place}[0][0] =~ /\A(?:$place)\z/ } @figures }
 
 # ---------------------------------------------------------------- verdicts
@@ -178,7 +190,7 @@ sub paper_part {
     my @short = grep { $is_short{ $_->{experiment} } } @verdicts;
     return (tag('p', 'Does ', tag('a href="https://arxiv.org/abs/2502.06061"', 'ORW-CFM-W2 (Fan et al., ICLR 2025)'), ' hold for the runs in this folder?'),
         @shown ? claims_table($results, @shown) : (), @missing ? tag('p class=small', 'Not run here: ' . join('; ', @missing) . '.') : (),
-        figures_with_verdicts($results, [ grep { !$is_short{ $_->{experiment}{name} } } placed('paper', @figures) ], @shown),
+        figures_with_verdicts($results, [ told_apart($results, grep { !$is_short{ $_->{experiment}{name} } } placed('paper', @figures)) ], @shown),
         (map { short_look_part($results, $_, @figures) } @$experiments),
         tag('p class=small', "Verdicts are of the paper's loss. Numbers are means over seeds with 95% intervals; fewer than three seeds decide nothing. ",
             @variate ? "Runs with the control variate or relabelling (@variate) decide no claim. " : '',

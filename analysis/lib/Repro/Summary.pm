@@ -78,8 +78,8 @@ sub verdict_lines {
     my $remarks = join '; ', $verdict->{changes} || (), has_enough_seeds($verdict) ? () : 'too few seeds';
     my $name = $verdict->{claim} eq $verdict->{title} ? $verdict->{title} : sprintf '%-4s %s', @$verdict{qw(claim title)};
     return (sprintf('%s (%s): %s%s', $name, @$verdict{qw(experiment verdict)}, $remarks ? " ($remarks)" : ''),
-        map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'),
-            stated_sentence($verdict));
+        map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), $verdict->{hacking} eq 'possible' ? 'The judge rejects the samples.' : (),
+            open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'), stated_sentence($verdict));
 }
 
 sub summary_lines {
