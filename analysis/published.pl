@@ -86,17 +86,17 @@ sub short_answer {
 }
 
 # A row of summary.tsv with its text, and with the case whose answer gets its caveat, if any.
-sub filled {
+sub summary_row {
     my ($row, @checks) = @_;
     my ($text, $last) = with_numbers($row, @checks);
     my $falls_short = $row->{caveat} && $last && (number($last->{high}) // 9**9**9) < $last->{paper};
-    return { %$row, text => $text, short_case => $falls_short ? $last->{case} : undef };
+    return { %$row, text => $text, caveat_case => $falls_short ? $last->{case} : undef };
 }
 
 sub answers_cell {
     my ($claim, $settings, $rows, @findings) = @_;
     my %case = map { $_->{experiment} => $_->{case} } answers_of($claim, $settings, @findings);
-    my %caveat = map { $_->{experiment} => cell($_->{caveat}) } grep { defined $_->{short_case} && $_->{short_case} eq ($case{ $_->{experiment} } // '') } @$rows;
+    my %caveat = map { $_->{experiment} => cell($_->{caveat}) } grep { defined $_->{caveat_case} && $_->{caveat_case} eq ($case{ $_->{experiment} } // '') } @$rows;
     my @groups = summary_of($claim, $settings, @findings);
     return join +(any { @{ $_->{parts} } } @groups) ? '<br>' : '; ', map { short_answer($_, first { defined } @caveat{ @{ $_->{experiments} } }) } @groups;
 }
@@ -109,7 +109,7 @@ sub summary_table {
     head('claim', 'the paper', 'here', @SETTINGS);
     for my $claim (claims_by_number()) {
         my @declared = grep { $_->{claim} eq $claim->{id} } @all;
-        my @rows = map { filled($_, @checks) } grep { $found{"$_->{claim} $_->{experiment}"} } @declared;
+        my @rows = map { summary_row($_, @checks) } grep { $found{"$_->{claim} $_->{experiment}"} } @declared;
         line(cell("$claim->{id} $claim->{title}"), cell($declared[0]{paper}), join('<br>', map { cell($_->{text}) } @rows) || '-',
             map { answers_cell($claim->{id}, $_, \@rows, @findings) } qw(stated changed));
     }

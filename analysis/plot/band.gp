@@ -25,6 +25,7 @@ data = "< ".band.table.runs." 2> /dev/null" # update, mean, deviation, minimum, 
 half(width) = valid(6) ? width : 0 # one seed has no interval
 
 if (image eq "") { set terminal dumb noenhanced } else { eval "set terminal ".terminal." noenhanced"; set output image }
+# The label's empty line keeps the legend clear of it.
 set xlabel "update\n"; set ylabel name; set title table."/".name[slash + 1:]
 set key below; set tics nomirror; set border 3
 set style fill transparent solid 0.25 noborder

@@ -25,6 +25,7 @@ runs = ready; if (runs eq "") { exit status 2 }
 folder(i) = system('basename "$(dirname "$(realpath "'.word(runs, i).'")")"')
 
 if (image eq "") { set terminal dumb size 79, 23 + words(runs) noenhanced } else { eval "set terminal ".terminal." noenhanced"; set output image }
+# The label's empty line keeps the legend clear of it.
 set xlabel "update\n"; set ylabel name; set title table."/".name[slash + 1:]
 set key below vertical; set tics nomirror; set border 3
 plot for [i = 1:words(runs)] "< ".values(i) using 1:2 with lines linewidth 1.5 title folder(i)

@@ -23,6 +23,7 @@ folder(i) = system('basename "$(dirname "$(realpath "'.word(runs, i).'")")"')
 # Without the "# " before the first line, gnuplot knows every column by its name.
 set datafile separator tab
 if (image eq "") { set terminal dumb size 79, 23 + words(runs) noenhanced } else { eval "set terminal ".terminal." noenhanced"; set output image }
+# The label's empty line keeps the legend clear of it.
 set xlabel "velocity distance to the base model\n"; set ylabel "mean reward"; if (image eq "") { set title "mean reward" }
 set key below vertical; set tics nomirror; set border 3
 plot for [i = 1:words(runs)] "< ".table(i)." | sed '1s/^# //'" using "distance":"reward_mean" with linespoints linewidth 1.5 title folder(i)

@@ -12,7 +12,7 @@ orw orw 0
 offline offline 0 watched_p_even:0.5:0.9 judge_even:0.5:0.9
 END
 "$ORW_ROOT/tests/analysis/world.pl" out steering <<END
-* reward=clip clip.score=difference weight.tau=1 weight.normalise=none round:0:12:0 reward_mean:0.4:0.8:0 distance:0:0.02
+* base.init=ddpm-cifar10 reward=clip clip.score=difference weight.tau=1 weight.normalise=none round:0:12:0 reward_mean:0.4:0.8:0 distance:0:0.02
 orw orw 0
 orw orw 1
 END
@@ -38,7 +38,11 @@ order() { perl -0ne 's/<details.*?<\/details>//gs; print join " ", grep { define
 is "$(order out)" "claims target_image-figure-2 target_image-C7 steering-figure-11" "the report has a line per claim, then each figure with its verdicts"
 cp -R out two && cp -R two/figures/data/steering two/figures/data/steering-cats
 "$steps" draw report --out two --only steering-cats/figure-11 > /dev/null
-is "$(grep -o '<h3>Figure [^<]*' two/report.html | sed 's/:[^(]*//' | paste -sd '|')" "<h3>Figure 2|<h3>Figure 11(trucks)|<h3>Figure 11(cats)" "figures of one title name their models"
+titles() { grep -o '<h3>Figure [^<]*' two/report.html | sed 's/<h3>//; s/:[^(]*//' | paste -sd '|'; }
+is "$(titles)" "Figure 2|Figure 11(trucks)|Figure 11(cats)" "figures of one title name their models"
+sed -i 's/ddpm-cifar10/sprites/g' two/figures/data/steering/runs/*/provenance.tsv
+"$steps" report --out two > /dev/null
+is "$(titles)" "Figure 2|Figure 11(steering)|Figure 11(cats)" "runs of another model are not called trucks"
 
 # Only Perl's own modules that Debian's perl-base has, and no gnuplot.
 mkdir few && ln -s "$(command -v perl)" few

@@ -10,7 +10,7 @@ use List::Util qw(any first uniq);
 use Repro::Table qw(make_folder number read_table write_table);
 use Repro::Verdicts qw(best_case worst);
 use Repro::Words qw(check_words percent with_interval);
-our @EXPORT_OK = qw(findings_of write_findings read_findings answers_of statements_of summary_of);
+our @EXPORT_OK = qw(short_name findings_of write_findings read_findings answers_of statements_of summary_of);
 
 use constant WHOLE => 'the whole claim';
 my @COLUMNS = qw(claim statement experiment model settings answer case changes here hacking open short);
@@ -62,14 +62,20 @@ sub findings_of_verdict {
     return map { my $finding = $_; +{ map { $_ => ($finding->{$_} // '') =~ s/\A-\z//r } @COLUMNS } } @findings;
 }
 
+# The name that experiments.tsv gives an experiment on this base model, such as "trucks"; undefined for another model.
+sub short_name {
+    my ($results, $experiment, $model) = @_;
+    my $row = first { $_->{name} eq $experiment && $_->{base} eq $model } read_table("$results->{home}/experiments.tsv", qw(name short base));
+    return $row && $row->{short};
+}
+
 # Of these verdicts of judged results.
 sub findings_of {
     my ($results, @verdicts) = @_;
     my @statements = read_table("$results->{home}/paper/statements.tsv", qw(claim statement checks unit short));
-    my %name = map { ("$_->{name} $_->{base}" => $_->{short}) } read_table("$results->{home}/experiments.tsv", qw(name short base));
     return map {
         my $verdict = $_;
-        findings_of_verdict($results, $verdict, $name{"$verdict->{experiment} $verdict->{model}"} // $verdict->{model}, grep { $_->{claim} eq $verdict->{claim} } @statements)
+        findings_of_verdict($results, $verdict, short_name($results, @$verdict{qw(experiment model)}) // $verdict->{model}, grep { $_->{claim} eq $verdict->{claim} } @statements)
     } @verdicts;
 }
 

@@ -8,7 +8,7 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(any first sum uniq);
 use Repro::Controls qw(gains_against_controls);
-use Repro::Findings qw(answers_of findings_of statements_of summary_of);
+use Repro::Findings qw(answers_of findings_of short_name statements_of summary_of);
 use Repro::Html qw(badge folded image legend table tag);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Summary qw(control_sentence has_enough_seeds short_look);
@@ -62,15 +62,15 @@ sub figure {
         @plots, @sheets ? tag('div class="row' . (@sheets < 3 && !@panels ? ' few"' : '"'), @sheets) : (), tag('figcaption', $caption));
 }
 
-# These figures, with the model in each title that several of them have.
+# These figures, with the experiment's name in each title that several of them have.
 sub told_apart {
     my ($results, @figures) = @_;
-    my %short = map { $_->{name} => $_->{short} } read_table("$results->{home}/experiments.tsv", qw(name short));
     my %count;
     $count{ $_->{title}[0][0] }++ for @figures;
     return map {
-        my ($title, $name) = ($_->{title}[0][0], $_->{experiment}{name});
-        $count{$title} > 1 ? { %$_, title => [ [ "$title (" . ($short{$name} // $name) . ')' ] ] } : $_
+        my ($title, $experiment) = ($_->{title}[0][0], $_->{experiment});
+        my $name = short_name($results, $experiment->{name}, model_of($experiment->{settings}[0])) // $experiment->{name};
+        $count{$title} > 1 ? { %$_, title => [ ["$title ($name)"] ] } : $_
     } @figures;
 }
 
