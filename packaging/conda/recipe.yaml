@@ -2,7 +2,7 @@
 # With ORW_GIT=ADDRESS the source is that repository instead of the tarball.
 # Begin with an empty output folder: rattler-build keeps an earlier tarball of the same name there, and would build that one.
 context:
-  version: 0.5.0
+  version: 0.6.0
   repository: ${{ env.get("ORW_GIT", default="") }}
 
 package:

@@ -9,10 +9,10 @@ class Orw(MakefilePackage):
     """Online reward-weighted fine-tuning of flow matching with Wasserstein regularization, an MPI program in C."""
 
     license("MIT")
-    url = f"file://{os.getcwd()}/orw-0.5.0.tar.gz"
+    url = f"file://{os.getcwd()}/orw-0.6.0.tar.gz"
 
-    # spack checksum orw 0.5.0 gives the digest of your tarball.
-    version("0.5.0")
+    # spack checksum orw 0.6.0 gives the digest of your tarball.
+    version("0.6.0")
 
     variant("shared", default=True, description="liborw.so as well")
 

@@ -43,6 +43,19 @@ check_tuned() {
     report $? "within that budget"
     is "$(sort calls | uniq -d)" "" "and scores no design again"
 }
+check_drawn() {
+    "$orw" sample drawn/policy.h5 now.npy --count 4 --seed 3 > log 2>&1 && same_pixels now.npy drawn.npy
+    report $? "a tuned diffusion model draws what it drew" || tap_show log "$(cat log)"
+    has_python orw || { skip "the Python package is not installed: scripts/dev/python.sh does that"; return; }
+    study() { run env PATH="$PWD/broken:$PATH" PYTHONPATH="$ORW_ROOT/python" python3 -B - "$1" < "$version/study.py"; }
+    paid=$(wc -l < pictures) policy=$(digest drawn/policy.h5)
+    study 48
+    is "$status $(wc -l < pictures) $(digest drawn/policy.h5)" "0 $paid $policy" "a finished folder of orw.tune costs no call" || tap_show output "$out$err"
+    study 80
+    like "$status $out" "goes on at round [1-9]" "a larger budget continues it"
+    [ "$(wc -l < pictures)" -gt "$paid" ] && [ "$(wc -l < pictures)" -le 80 ]
+    report $? "within that budget"
+}
 
 for version in "$ORW_ROOT"/tests/released/[0-9]*; do
     echo "# format version ${version##*/}"
@@ -72,6 +85,7 @@ for version in "$ORW_ROOT"/tests/released/[0-9]*; do
         report $? "samples of a table have their rows" || tap_show log "$(cat log)"
     fi
     [ ! -e tuned ] || check_tuned
+    [ ! -e drawn ] || check_drawn
 
     for stopped in in-fit:update in-run:round; do
         finetune --out "${stopped%:*}" --resume

@@ -1,7 +1,7 @@
 #!/bin/sh
 # make.sh CHECKOUT FOLDER - makes FOLDER/files.tar.xz from FOLDER/tiny.conf with the programs of a release, which it builds in CHECKOUT.
 # Once for each release: made again by later code, the files would prove nothing. 1 is of 0.1.0 (commit 54893197), 2 of 0.2.0 (78b991ee),
-# 3 of 0.3.0 (69c82b77), 4 of 0.4.0 (1fa23401).
+# 3 of 0.3.0 (69c82b77), 4 of 0.4.0 (1fa23401), 5 of 0.5.0 (d2931553).
 set -eu
 here=$(cd "$(dirname "$0")" && pwd) checkout=$(cd "$1" && pwd) folder=$(cd "$2" && pwd)
 mkdir -p "$checkout/tests/released"
@@ -48,5 +48,10 @@ if [ -e "$folder/tune.options" ]; then # from 0.4.0 on; python3 needs NumPy
     xargs orw tune --calls 50 < "$folder/tune.options"
     rm -rf tuned/figures tuned/report.html __pycache__
 fi
+if [ -e "$folder/study.py" ]; then # from 0.5.0 on; python3 needs what the package needs
+    PYTHONPATH=$checkout/python python3 - 48 < "$folder/study.py"
+    orw sample drawn/policy.h5 drawn.npy --count 4 --seed 3
+    rm -rf drawn/figures drawn/report.html
+fi
 rm tiny.conf
-tar --owner=0 --group=0 --sort=name --exclude=.lock -cf - ./* | xz -9e > "$folder/files.tar.xz"
+tar --owner=0 --group=0 --sort=name --exclude='*.lock' -cf - ./* | xz -9e > "$folder/files.tar.xz"
