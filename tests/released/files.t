@@ -50,7 +50,8 @@ check_drawn() {
     study() { run env PATH="$PWD/broken:$PATH" PYTHONPATH="$ORW_ROOT/python" python3 -B - "$1" < "$version/study.py"; }
     paid=$(wc -l < pictures) policy=$(digest drawn/policy.h5)
     study 48
-    is "$status $(wc -l < pictures) $(digest drawn/policy.h5)" "0 $paid $policy" "a finished folder of orw.tune costs no call" || tap_show output "$out$err"
+    is "$status $(($(wc -l < pictures) - paid <= 4)) $(digest drawn/policy.h5)" "0 1 $policy" "a finished folder of orw.tune costs only the reward's trial" ||
+        tap_show output "$out$err"
     study 80
     like "$status $out" "goes on at round [1-9]" "a larger budget continues it"
     [ "$(wc -l < pictures)" -gt "$paid" ] && [ "$(wc -l < pictures)" -le 80 ]
