@@ -20,7 +20,7 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any, BinaryIO, Callable, Iterator, Mapping, Sequence
 
 if TYPE_CHECKING:
-    from numpy import float32
+    from numpy import float32, float64
     from numpy.typing import NDArray
     from pandas import DataFrame
     from PIL.Image import Image
@@ -28,6 +28,7 @@ if TYPE_CHECKING:
 HEADER = struct.Struct("<4s6I2fI")
 # In place of a count, before a text of TEXT bytes: nothing can be scored; this request cannot (src/reward/child.c).
 REFUSED, RAISED, TEXT = b"ORWE", b"ORWX", 512
+DOUBLES = b"ORWD"  # before the scores
 # The annotations by which a function asks for images in another form than a NumPy array, and their usual spellings.
 TENSOR, PILLOW = "torch.Tensor", "list[PIL.Image.Image]"
 SPELLINGS = {TENSOR: r"(torch\.)?(Float)?Tensor", PILLOW: r"(\w+\.)*(list|List|Sequence|Iterable)\[(PIL\.)?(Image\.)?Image\]"}
@@ -277,8 +278,8 @@ def without_details(found: Any, count: int) -> Any:
     return scores if details is None and shape[:1] == (count,) else found
 
 
-def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
-    """One float32 per sample from a list, array, tensor or series. None and masked entries become NaN."""
+def as_scores(found: Any, count: int, name: str) -> NDArray[float64]:
+    """One float64 per sample from a list, array, tensor or series. None and masked entries become NaN."""
     import numpy as np
 
     def plain(value: Any) -> Any:
@@ -310,9 +311,8 @@ def as_scores(found: Any, count: int, name: str) -> NDArray[float32]:
         raise refusal(f"a {type(found).__name__}" + {"U": " of text", "c": " of complex numbers"}.get(scores.dtype.kind, ""))
     if scores.size != count or (count > 1 and scores.shape[0] != count):
         raise refusal(f"an array of shape {scores.shape}" if scores.ndim > 1 else f"{scores.size} number{'s' * (scores.size != 1)}")
-    with np.errstate(over="ignore"):
-        single = scores.astype("<f4")
-    result: NDArray[float32] = np.ma.filled(single, np.nan) if type(single) is not np.ndarray else single
+    doubles = scores.astype("<f8")
+    result: NDArray[float64] = np.ma.filled(doubles, np.nan) if type(doubles) is not np.ndarray else doubles
     return result
 
 
@@ -406,7 +406,7 @@ def serve(source: BinaryIO, answer: Callable[[bytes], None], path: str, name: st
         if trial and scores.ndim == 0 and not math.isnan(scores) and not checked:
             checked = True
             check_scalar(call, name, samples, captions, shape)
-        answer(struct.pack("<I", count) + scores.tobytes())
+        answer(DOUBLES + scores.tobytes())
 
 
 def message(kind: bytes, text: str) -> bytes:

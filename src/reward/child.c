@@ -116,7 +116,8 @@ static int spawn(orw_child *child, char *const *words, const char *columns, cons
     return failed;
 }
 
-orw_status orw_child_start(const char *name, char *const *words, const char *columns, orw_child **child) {
+orw_status orw_child_start(const orw_child_command *command, orw_child **child) {
+    const char *name = command->name;
     int theirs[PIPES] = {-1, -1, -1}, failed = 0;
     orw_child *made = *child = calloc(1, sizeof *made);
     if (!made) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to start it", name);
@@ -130,7 +131,7 @@ orw_status orw_child_start(const char *name, char *const *words, const char *col
     }
     if (!failed) failed = orw_watchdog_start(&made->watchdog);
     const orw_binding binding = orw_binding_loosen();
-    if (!failed) failed = spawn(made, words, columns, theirs);
+    if (!failed) failed = spawn(made, command->words, command->columns, theirs);
     orw_binding_restore(&binding);
     for (int p = 0; p < PIPES; p++) close_end(&theirs[p]);
     if (!failed) {
@@ -267,7 +268,7 @@ void orw_child_end(orw_child **child) {
 typedef struct exchange {
     const uint8_t *request;
     size_t bytes, sent;
-    uint8_t *answer; /* a count, then the numbers */
+    uint8_t *answer; /* a count and floats, ORWD and doubles, or ORWE or ORWX and a text */
     size_t expected, got;
     int count;
 } exchange;
@@ -290,6 +291,33 @@ static bool is_text(const exchange *now) {
     return now->got >= 4 && (memcmp(now->answer, "ORWE", 4) == 0 || memcmp(now->answer, "ORWX", 4) == 0);
 }
 
+static bool has_doubles(const exchange *now) {
+    return now->got >= 4 && memcmp(now->answer, "ORWD", 4) == 0;
+}
+
+static size_t numbers_got(const exchange *now) {
+    return now->got < 4 ? 0 : (now->got - 4) / (has_doubles(now) ? sizeof(double) : sizeof(float));
+}
+
+static double number_at(const exchange *now, size_t i) {
+    union {
+        uint64_t bits;
+        double value;
+    } wide;
+    union {
+        uint32_t bits;
+        float value;
+    } narrow;
+    if (has_doubles(now)) {
+        memcpy(&wide, now->answer + 4 + i * sizeof wide, sizeof wide);
+        wide.bits = le64toh(wide.bits);
+        return wide.value;
+    }
+    memcpy(&narrow, now->answer + 4 + i * sizeof narrow, sizeof narrow);
+    narrow.bits = le32toh(narrow.bits);
+    return narrow.value;
+}
+
 static orw_status write_some(orw_child *child, exchange *now) {
     const ssize_t wrote = write(child->pipe[TO], now->request + now->sent, now->bytes - now->sent);
     if (wrote > 0) now->sent += (size_t)wrote;
@@ -307,7 +335,7 @@ static orw_status ended_early(orw_child *child, const exchange *now) {
     const int by = WIFSIGNALED(child->status) ? WTERMSIG(child->status) : WEXITSTATUS(child->status) - 128;
     child->interrupted = by == SIGTERM || by == SIGUSR1 || orw_signals_asked();
     if (!is_starting(child, now)) child->why = ORW_CHILD_ENDED;
-    snprintf(what, sizeof what, "it %s after %zu of %d answers", end, now->got / 4 ? now->got / 4 - 1 : 0, now->count);
+    snprintf(what, sizeof what, "it %s after %zu of %d answers", end, numbers_got(now), now->count);
     return give_up(child, what);
 }
 
@@ -319,7 +347,8 @@ static orw_status read_some(orw_child *child, exchange *now) {
     if (got == 0) return ended_early(child, now);
     now->got += (size_t)got;
     if (is_text(now)) now->expected = 4 + TEXT;
-    if (now->got < sizeof(uint32_t) || is_text(now) || answered(now) == now->count) return ORW_OK;
+    if (has_doubles(now)) now->expected = 4 + (size_t)now->count * sizeof(double);
+    if (now->got < 4 || is_text(now) || has_doubles(now) || answered(now) == now->count) return ORW_OK;
     snprintf(what, sizeof what,
              "its answer is of %u numbers, expected %d (what it prints for people belongs on its standard error)",
              (unsigned)answered(now), now->count);
@@ -344,7 +373,7 @@ static orw_status too_late(orw_child *child, const exchange *now, double seconds
     if (child->why != ORW_CHILD_LATE)
         snprintf(what, sizeof what, "it has read nothing within %g s of its start", child->to_start);
     else if (now->got > sizeof(uint32_t))
-        snprintf(what, sizeof what, "%zu of %d answers came within reward.timeout, %g s", now->got / 4 - 1, now->count,
+        snprintf(what, sizeof what, "%zu of %d answers came within reward.timeout, %g s", numbers_got(now), now->count,
                  seconds);
     else
         snprintf(what, sizeof what, "it has not answered within reward.timeout, %g s, having taken %zu of %zu bytes",
@@ -402,22 +431,20 @@ static orw_status talk_unsignalled(orw_child *child, exchange *now, double secon
     return status;
 }
 
-orw_status orw_child_ask(orw_child *child, const void *request, size_t bytes, int count, float *answers,
+orw_status orw_child_ask(orw_child *child, const void *request, size_t bytes, int count, double *answers,
                          double seconds) {
     const size_t expected = ((size_t)count + 1) * sizeof(float);
-    exchange now = {
-        .request = request, .bytes = bytes, .answer = malloc(expected + TEXT), .expected = expected, .count = count};
+    exchange now = {.request = request,
+                    .bytes = bytes,
+                    .answer = malloc(2 * expected + TEXT),
+                    .expected = expected,
+                    .count = count};
     child->why = ORW_CHILD_BROKEN;
     orw_status status = now.answer ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "%s: no memory for its answers", child->name);
     if (status == ORW_OK && child->pipe[TO] < 0) status = orw_error(ORW_ERR_SYSTEM, "%s: it has ended", child->name);
     if (status == ORW_OK) status = check_silence(child);
     if (status == ORW_OK) status = talk_unsignalled(child, &now, seconds);
-    for (int i = 0; i < count && status == ORW_OK; i++) {
-        uint32_t bits;
-        memcpy(&bits, now.answer + 4 * ((size_t)i + 1), sizeof bits);
-        bits = le32toh(bits);
-        memcpy(&answers[i], &bits, sizeof bits);
-    }
+    for (int i = 0; i < count && status == ORW_OK; i++) answers[i] = number_at(&now, (size_t)i);
     free(now.answer);
     if (status != ORW_OK && child->why != ORW_CHILD_RAISED) kill_now(child);
     return status;

@@ -5,15 +5,19 @@
 #include "orw/base.h"
 
 typedef struct orw_child orw_child;
-/* Starts words[0], a path, with these words, which end with NULL; no shell sees them. `name` stands in errors and
- * before what the child prints for people; borrowed. `columns` is its ORW_COLUMNS, or NULL. */
-orw_status orw_child_start(const char *name, char *const *words, const char *columns, orw_child **child);
+
+typedef struct orw_child_command {
+    const char *name;    /* stands in errors and before what the child prints for people; borrowed */
+    char *const *words;  /* a path and its arguments, which end with NULL; no shell sees them */
+    const char *columns; /* its ORW_COLUMNS, or NULL */
+} orw_child_command;
+orw_status orw_child_start(const orw_child_command *command, orw_child **child);
 /* The time limit of its first request starts when it begins to read, for which it has so many seconds. */
 void orw_child_allow_start(orw_child *child, double seconds);
-/* Sends the request and waits for the answer: a count and so many reals, all of 4 bytes, little-endian. An error where
+/* Sends the request and waits for the answer: `count` reals in either precision (docs/rewards.md). An error where
  * the child ends, answers anything but `count` numbers, or has not answered within `seconds`: it is then of no more
  * use, unless it has only RAISED. */
-orw_status orw_child_ask(orw_child *child, const void *request, size_t bytes, int count, float *answers,
+orw_status orw_child_ask(orw_child *child, const void *request, size_t bytes, int count, double *answers,
                          double seconds);
 typedef enum orw_child_failure {
     ORW_CHILD_BROKEN, /* it would fail with any samples */

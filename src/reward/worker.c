@@ -87,7 +87,9 @@ orw_status orw_worker_open(orw_reward *self, const orw_reward_host *host, const 
     me->piece = orw_piece_asked(host->config);
     me->tolerant = orw_on_nan_is(host->config, "worst");
     snprintf(me->name, sizeof me->name, "%s:%s", self->name, argument);
-    return orw_reward_copy_columns(host, &me->columns);
+    ORW_CALL(orw_reward_copy_columns(host, &me->columns));
+    me->command = (orw_child_command){.name = me->name, .words = me->words, .columns = me->columns};
+    return ORW_OK;
 }
 
 void orw_worker_watch(orw_worker *me, const char *path) {
@@ -180,7 +182,7 @@ static orw_status start(orw_worker *me) {
     const double seconds = fmax(me->timeout, to_start);
     me->used = false;
     me->deaf = orw_signals_asked();
-    ORW_CALL(orw_child_start(me->name, me->words, me->columns, &me->child));
+    ORW_CALL(orw_child_start(&me->command, &me->child));
     if (!me->preamble && me->tolerant) orw_child_allow_start(me->child, seconds);
     if (!me->preamble) return ORW_OK;
     ORW_CALL(orw_child_ask(me->child, me->preamble, strlen(me->preamble), 0, NULL, seconds));
@@ -188,7 +190,7 @@ static orw_status start(orw_worker *me) {
 }
 
 /* *why is set where it fails. */
-static orw_status ask_once(orw_worker *me, const orw_scored *samples, float *reward, orw_child_failure *why) {
+static orw_status ask_once(orw_worker *me, const orw_scored *samples, double *reward, orw_child_failure *why) {
     ORW_LOCAL(orw_free) uint8_t *request = NULL;
     size_t bytes = 0;
     *why = ORW_CHILD_BROKEN;
@@ -203,7 +205,7 @@ static orw_status ask_once(orw_worker *me, const orw_scored *samples, float *rew
 }
 
 /* Asks again where the failure may not be the samples' own. */
-static orw_status ask(orw_worker *me, const orw_scored *samples, float *reward, orw_child_failure *why) {
+static orw_status ask(orw_worker *me, const orw_scored *samples, double *reward, orw_child_failure *why) {
     /* One that has outlived a stop signal would lose its simulators to the next, and their samples their scores. */
     if (me->tolerant && orw_signals_asked() && !me->deaf) orw_child_end(&me->child);
     const bool worn = me->child && me->used, signalled = orw_signals_asked();
@@ -232,7 +234,7 @@ static orw_scored part_of(const orw_reward_host *host, const orw_scored *samples
 }
 
 /* Where a piece fails, each of its samples is tried alone: only those that fail then go without a score. */
-static orw_status score_piece(orw_worker *me, const orw_scored *samples, float *reward) {
+static orw_status score_piece(orw_worker *me, const orw_scored *samples, double *reward) {
     orw_child_failure why;
     const orw_status status = ask(me, samples, reward, &why);
     if (status == ORW_OK || why == ORW_CHILD_BROKEN || !me->tolerant) return status;
@@ -251,10 +253,13 @@ static orw_status score_piece(orw_worker *me, const orw_scored *samples, float *
 orw_status orw_worker_score(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward) {
     orw_worker *me = self->state;
     const int size = me->piece ? me->piece : samples->count;
+    ORW_LOCAL(orw_free) double *scores = calloc((size_t)size + 1, sizeof *scores);
     (void)tape;
+    if (!scores) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its scores", me->name);
     for (int i = 0; i < samples->count; i += size) {
         const orw_scored piece = part_of(me->host, samples, i, samples->count - i < size ? samples->count - i : size);
-        ORW_CALL(score_piece(me, &piece, reward + i));
+        ORW_CALL(score_piece(me, &piece, scores));
+        for (int k = 0; k < piece.count; k++) reward[i + k] = (float)scores[k];
     }
     return ORW_OK;
 }
