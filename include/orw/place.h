@@ -45,6 +45,8 @@ typedef struct orw_place {
 } orw_place;
 /* What a run of fine-tuning depends on. */
 #define ORW_STAGES_OF_RUN ORW_STAGE_EVALUATE "|" ORW_STAGE_FINETUNE
+/* Keys whose default depends on the base model, and so is known only with the parents. */
+#define ORW_KEYS_OF_MODEL "finetune.clamp|solver.kind|solver.steps|solver.clip|solver.threshold"
 /* The keys that decide these stages (orw_config_identity) and then the lines of `parents`. Caller frees; NULL: no
  * memory. */
 char *orw_place_identity(const orw_config *config, const char *stages, const char *parents);
@@ -56,6 +58,9 @@ typedef enum orw_place_state { ORW_PLACE_EMPTY, ORW_PLACE_INTERRUPTED, ORW_PLACE
  * that was moved aside earlier comes back. With `extend` the directory receives the state of the complete one. Makes
  * the directory. Rank 0 decides for all. Collective. */
 orw_status orw_place_inspect(const orw_place *place, const char *final, orw_place_state *state);
+/* Is there a complete result of this identity, in the directory or moved aside? Then `path` is its file `final`.
+ * Changes nothing. Not collective. */
+bool orw_place_find(const orw_place *place, const char *final, char path[ORW_PATH]);
 /* Is what was interrupted there, or is to be gone on with, one that differs in the key `extend` alone? */
 bool orw_place_extends(const orw_place *place);
 /* Before anything is done, with `settings_only` before the parents are known: is there a result to go on with,

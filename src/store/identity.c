@@ -1,7 +1,8 @@
 /* identity.c - the identity of a result or a checkpoint, and what differs between two identities. */
+#include "identity.h"
 #include "h5.h"
 #include "orw/local.h"
-#include "orw/place.h"
+#include "orw/private/redact.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -145,4 +146,82 @@ char *orw_identity_differences(const char *old, const char *now, bool *settings)
     if (fclose(out) == 0) return text;
     free(text);
     return NULL;
+}
+
+/* ---------------------------------------------------------------- of a place ------------------------------------ */
+
+const char *orw_identity_value(const char *lines, const char *key, size_t length) {
+    while (*lines && (strncmp(lines, key, length) != 0 || strncmp(lines + length, " = ", 3) != 0)) {
+        lines += strcspn(lines, "\n");
+        lines += *lines == '\n';
+    }
+    return *lines ? lines + length + 3 : NULL;
+}
+
+/* The lines of an identity that are keys of the configuration: its settings. They come first; a parent of a key's name,
+ * the reward that it has led to, is none. Nor are keys whose default comes from a parent. Caller frees. */
+static char *settings_of(const orw_place *place, const char *identity) {
+    char *settings = calloc(strlen(identity) + 1, 1), *at = settings, key[64];
+    for (const char *line = identity; settings && *line;) {
+        size_t length = strcspn(line, "\n"), end = strcspn(line, " =\n");
+        length += line[length] == '\n';
+        snprintf(key, sizeof key, "%.*s", (int)end, line);
+        if (!orw_is_choice(ORW_KEYS_OF_MODEL, key) &&
+            (strchr(key, '.') || (place->config && orw_config_has(place->config, key))) &&
+            !orw_identity_value(settings, line, end))
+            at = mempcpy(at, line, length);
+        line += length;
+    }
+    return settings;
+}
+
+/* What identities are compared by; caller frees. */
+static char *compared_part(const orw_place *place, const char *identity) {
+    return place->settings_only ? settings_of(place, identity) : strdup(identity);
+}
+
+/* A finished result has its identity redacted. */
+bool orw_place_is(const orw_place *place, const char *identity) {
+    ORW_LOCAL(orw_free) char *found = orw_redact("identity", identity);
+    ORW_LOCAL(orw_free) char *asked = orw_redact("identity", place->identity);
+    if (!found || !asked) return false;
+    ORW_LOCAL(orw_free) char *theirs = compared_part(place, found), *ours = compared_part(place, asked);
+    return theirs && ours && strcmp(theirs, ours) == 0;
+}
+
+char *orw_place_differences(const orw_place *place, const char *identity) {
+    ORW_LOCAL(orw_free) char *theirs = compared_part(place, identity), *ours = compared_part(place, place->identity);
+    bool unused;
+    return theirs && ours ? orw_identity_differences(theirs, ours, &unused) : NULL;
+}
+
+/* Without data, only the base model's file names the classes, and its digest does not cover the names. Adding them to
+ * the identity would make the results of released versions stale. */
+static bool has_other_class_names(const orw_place *place, const orw_dictionary *found) {
+    const char *ours = orw_dictionary_get(place->about, "data.classes");
+    const char *theirs = orw_dictionary_get(found, "data.classes");
+    return ours && theirs && !orw_classes_same(ours, theirs) && strstr(place->identity, "\ndata = none\n");
+}
+
+/* An evaluation by itself depends on this key too, which only the identity of a run lists. So it is looked up in the
+ * configuration that the evaluation was made with. */
+static bool has_other_clamp(const orw_place *place) {
+    static const entry clamp = {.section = "finetune", .key = "clamp"};
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *run = NULL;
+    char theirs[16] = "false";
+    if (!place->config || !orw_config_has(place->config, "finetune.clamp") ||
+        !strstr(place->identity, "evaluate.count = ") || strstr(place->identity, "finetune.rounds = "))
+        return false;
+    if (orw_dictionary_create(&run) != ORW_OK ||
+        orw_run_file_provenance(ORW_FORMAT("%s/run.h5", place->directory), run) != ORW_OK)
+        return false;
+    const char *configuration = orw_dictionary_get(run, "configuration");
+    if (!configuration) return false;
+    lookup(configuration, &clamp, 0, theirs, sizeof theirs);
+    return strcmp(theirs, orw_config_raw(place->config, "finetune.clamp")) != 0;
+}
+
+const char *orw_place_unlisted_difference(const orw_place *place, const orw_dictionary *found) {
+    if (has_other_class_names(place, found)) return "other class names";
+    return has_other_clamp(place) ? "another finetune.clamp" : NULL;
 }

@@ -7,8 +7,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "identity.h"
 #include "orw/local.h"
-#include "orw/place.h"
+#include "orw/private/redact.h"
 
 static const char *const generations[] = {ORW_CHECKPOINT, ORW_CHECKPOINT_PREVIOUS};
 enum { GENERATIONS = sizeof generations / sizeof *generations };
@@ -22,45 +23,10 @@ orw_status orw_place_path(const orw_place *place, const char *name, char *path, 
 /* DIRECTORY/name until the end of the block. A path that is too long is the system's to refuse. */
 #define IN(place, name) ORW_FORMAT("%s/%s", (place)->directory, name)
 
-/* The value in the first of the lines "KEY = VALUE" with this key, of `length` characters; NULL: there is none. */
-static const char *value_of(const char *lines, const char *key, size_t length) {
-    while (*lines && (strncmp(lines, key, length) != 0 || strncmp(lines + length, " = ", 3) != 0)) {
-        lines += strcspn(lines, "\n");
-        lines += *lines == '\n';
-    }
-    return *lines ? lines + length + 3 : NULL;
-}
-
-/* The lines of an identity that are keys of the configuration: its settings. They come first; a parent of a key's name,
- * the reward that it has led to, is none. Caller frees. */
-static char *settings_of(const orw_place *place, const char *identity) {
-    char *settings = calloc(strlen(identity) + 1, 1), *at = settings, key[64];
-    for (const char *line = identity; settings && *line;) {
-        size_t length = strcspn(line, "\n"), end = strcspn(line, " =\n");
-        length += line[length] == '\n';
-        snprintf(key, sizeof key, "%.*s", (int)end, line);
-        if ((strchr(key, '.') || (place->config && orw_config_has(place->config, key))) &&
-            !value_of(settings, line, end))
-            at = mempcpy(at, line, length);
-        line += length;
-    }
-    return settings;
-}
-
-/* What identities are compared by; caller frees. */
-static char *compared_part(const orw_place *place, const char *identity) {
-    return place->settings_only ? settings_of(place, identity) : strdup(identity);
-}
-
 orw_status orw_place_damaged(const orw_place *place, orw_status status) {
     if (status != ORW_ERR_INPUT) return status; /* what a disk cannot read now may be whole */
     return orw_error(status, "%s; put back a copy of the file, or move %s out of the results to have it made again",
                      orw_error_text(), place->directory);
-}
-
-static bool is_same(const orw_place *place, const char *identity) {
-    ORW_LOCAL(orw_free) char *theirs = compared_part(place, identity), *ours = compared_part(place, place->identity);
-    return theirs && ours && strcmp(theirs, ours) == 0;
 }
 
 /* What lies in a directory; changes nothing. */
@@ -81,14 +47,6 @@ static bool is_limit_raised(const orw_place *place, const char *needed) {
     return limit == 0 || limit >= least;
 }
 
-/* Without data, only the base model's file names the classes, and its digest does not cover the names. Adding them to
- * the identity would make the results of released versions stale. */
-static bool has_other_class_names(const orw_place *place, const orw_dictionary *found) {
-    const char *ours = orw_dictionary_get(place->about, "data.classes");
-    const char *theirs = orw_dictionary_get(found, "data.classes");
-    return ours && theirs && !orw_classes_same(ours, theirs) && strstr(place->identity, "\ndata = none\n");
-}
-
 /* Is it what the place asks for, and by whose code? One that does not say is older than the digest, so by other code,
  * too. One that cannot be read is refused: it may have cost days. */
 static orw_status look_at_result(const orw_place *place, const char *path, finding *what) {
@@ -97,7 +55,7 @@ static orw_status look_at_result(const orw_place *place, const char *path, findi
     ORW_CALL(orw_place_damaged(place, orw_run_file_provenance(path, found)));
     const char *identity = orw_dictionary_get(found, "identity");
     const char *ours = orw_dictionary_get(place->about, "sources"), *theirs = orw_dictionary_get(found, "sources");
-    what->foreign = !identity || !is_same(place, identity) || has_other_class_names(place, found);
+    what->foreign = !identity || !orw_place_is(place, identity) || orw_place_unlisted_difference(place, found);
     if (what->foreign) return ORW_OK;
     what->state = ORW_PLACE_COMPLETE;
     what->continues = place->extend && is_limit_raised(place, orw_dictionary_get(found, "continues_with"));
@@ -144,14 +102,7 @@ static char *interrupted_identity(const orw_place *place) {
 /* Is it what the place asks for, and can go on? `untold`: the answer where no checkpoint can be read. */
 static bool goes_on(const orw_place *place, bool untold) {
     ORW_LOCAL(orw_free) char *theirs = interrupted_identity(place);
-    return theirs ? is_same(place, theirs) : untold;
-}
-
-/* How an identity differs from what is asked for, in words. Caller frees; NULL: no memory. */
-static char *differences_of(const orw_place *place, const char *identity) {
-    ORW_LOCAL(orw_free) char *theirs = compared_part(place, identity), *ours = compared_part(place, place->identity);
-    bool unused;
-    return theirs && ours ? orw_identity_differences(theirs, ours, &unused) : NULL;
+    return theirs ? orw_place_is(place, theirs) : untold;
 }
 
 /* ---------------------------------------------------------------- names beside it ------------------------------- */
@@ -184,13 +135,13 @@ static const char state_name[] = "state.h5";
 
 /* How long the result of an identity is, by the key `extend`; 0: it has none. */
 static int length_of(const orw_place *place, const char *identity) {
-    const char *length = place->extend ? value_of(identity, place->extend, strlen(place->extend)) : NULL;
+    const char *length = place->extend ? orw_identity_value(identity, place->extend, strlen(place->extend)) : NULL;
     return length ? atoi(length) : 0;
 }
 
 /* The length of an identity that differs from what is asked for in nothing else, or 0. */
 static int length_alone(const orw_place *place, const char *identity) {
-    ORW_LOCAL(orw_free) char *text = place->extend && identity ? differences_of(place, identity) : NULL;
+    ORW_LOCAL(orw_free) char *text = place->extend && identity ? orw_place_differences(place, identity) : NULL;
     const bool alone = text && orw_choice_of(place->extend, text, strcspn(text, " ")) == 0 && !strstr(text, "; ");
     return alone ? length_of(place, identity) : 0;
 }
@@ -216,7 +167,7 @@ static orw_status check_extension(const orw_place *place) {
     if (!orw_file_exists(path))
         return orw_error(ORW_ERR_INPUT, "--extend: %s: not there, expected it kept by checkpoint.keep = true", path);
     const bool read = orw_checkpoint_identity(path, &theirs) == ORW_OK;
-    ORW_LOCAL(orw_free) char *text = read ? differences_of(place, theirs) : NULL;
+    ORW_LOCAL(orw_free) char *text = read ? orw_place_differences(place, theirs) : NULL;
     const int had = read ? length_alone(place, theirs) : 0, asked = length_of(place, place->identity);
     if (had == 0)
         return orw_error(ORW_ERR_INPUT, "--extend: %s was made with other settings, expected another %s alone: %s",
@@ -308,7 +259,13 @@ static char *stored_differences(const orw_place *place, const char *final) {
     const char *identity =
         orw_run_file_provenance(path, found) == ORW_OK ? orw_dictionary_get(found, "identity") : NULL;
     if (!identity) return NULL;
-    return is_same(place, identity) ? strdup("other class names") : differences_of(place, identity);
+    const char *unlisted = orw_place_unlisted_difference(place, found);
+    if (unlisted && orw_place_is(place, identity)) return strdup(unlisted);
+    ORW_LOCAL(orw_free) char *theirs = orw_redact("identity", identity);
+    ORW_LOCAL(orw_free) char *ours = orw_redact("identity", place->identity);
+    orw_place redacted = *place;
+    redacted.identity = ours;
+    return theirs && ours ? orw_place_differences(&redacted, theirs) : NULL;
 }
 
 static orw_status move_aside(const orw_place *place, const char *final, int number) {
@@ -362,6 +319,15 @@ static orw_status decide(const orw_place *place, const char *final, decision *ma
     if (aside == ORW_PLACE_EMPTY || stays) *made->from = '\0';
     made->next = most + 1;
     return ORW_OK;
+}
+
+bool orw_place_find(const orw_place *place, const char *final, char path[ORW_PATH]) {
+    char aside[ORW_PATH];
+    finding what;
+    int most;
+    const bool here = look(place, final, &what) == ORW_OK && what.state == ORW_PLACE_COMPLETE;
+    if (!here && search_aside(place, final, aside, &most) != ORW_PLACE_COMPLETE) return false;
+    return snprintf(path, ORW_PATH, "%s/%s", here ? place->directory : aside, final) < ORW_PATH;
 }
 
 /* Nothing there, but what was moved aside last can go on as what is asked for: a kill came between. */
@@ -430,7 +396,8 @@ orw_status orw_place_inspect(const orw_place *place, const char *final, orw_plac
 
 /* A checkpoint that loading would refuse: says so before anything is done. */
 static orw_status refuse_early(const orw_place *place) {
-    ORW_LOCAL(orw_free) char *theirs = interrupted_identity(place), *text = differences_of(place, theirs ? theirs : "");
+    ORW_LOCAL(orw_free)
+    char *theirs = interrupted_identity(place), *text = orw_place_differences(place, theirs ? theirs : "");
     if (!text) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     return orw_error(ORW_ERR_INPUT,
                      "%s: what was interrupted there belongs to another experiment: its identity "
@@ -454,8 +421,8 @@ static orw_status refuse_columns(const orw_place *place) {
     const char *const *keys = place->columns;
     ORW_LOCAL(orw_free) char *theirs = interrupted_identity(place);
     for (size_t k = 0; keys && keys[k] && theirs; k++) {
-        const char *old = value_of(theirs, keys[k], strlen(keys[k]));
-        const char *now = value_of(place->identity, keys[k], strlen(keys[k]));
+        const char *old = orw_identity_value(theirs, keys[k], strlen(keys[k]));
+        const char *now = orw_identity_value(place->identity, keys[k], strlen(keys[k]));
         if (old && now && !name_the_same(old, now))
             return orw_error(ORW_ERR_INPUT,
                              "--allow-change: %s was interrupted with %s = %.*s, which its tables have columns for; "
