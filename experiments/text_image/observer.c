@@ -56,7 +56,8 @@ static orw_status look(const void *context, orw_tape *tape, const orw_batch *bat
     const orw_scored samples = {
         .count = count, .x = batch->x1 + (size_t)first * batch->D, .conditions = orw_batch_conditions(batch, first)};
     ORW_LOCAL(orw_free) float *found = malloc((size_t)count * (size_t)(features + 2) * sizeof *found);
-    if (!found) return orw_error(ORW_ERR_SYSTEM, "no memory to judge %d samples", count);
+    ORW_LOCAL(orw_free) double *scores = malloc((size_t)count * sizeof *scores);
+    if (!found || !scores) return orw_error(ORW_ERR_SYSTEM, "no memory to judge %d samples", count);
     ORW_CALL(
         orw_detect(judge, self->judge.values, tape, count, samples.x, samples.conditions, NULL, found, found + count));
     for (int i = 0; i < count; i++) {
@@ -64,8 +65,8 @@ static orw_status look(const void *context, orw_tape *tape, const orw_batch *bat
         out[i * width + BOTH] = found[count + i];
     }
     for (int r = 0; r < REWARDS; r++) {
-        ORW_CALL(orw_reward_score(self->reward[r], tape, &samples, found));
-        for (int i = 0; i < count; i++) out[i * width + SCORE + r] = found[i];
+        ORW_CALL(orw_reward_score(self->reward[r], tape, &samples, scores));
+        for (int i = 0; i < count; i++) out[i * width + SCORE + r] = (float)scores[i];
     }
     ORW_CALL(orw_detector_features(judge, tape, self->judge.values, count, samples.x, found));
     for (int i = 0; i < count; i++)

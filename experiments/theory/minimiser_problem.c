@@ -7,9 +7,12 @@
 
 orw_status minimiser_support(minimiser_test *test, int seed, double tau) {
     ORW_CALL(theory_draw(test->self, test->base, (uint64_t)seed, ORW_PURPOSE_DRAW, test->support, test->x1));
-    const orw_scored support = {.count = test->support, .x = test->x1};
-    ORW_CALL(orw_reward_score(test->reward, test->self->tape, &support, test->weight));
-    for (int i = 0; i < test->support; i++) test->weight[i] = (float)exp(tau * test->weight[i]);
+    for (int i = 0; i < test->support; i++) {
+        const orw_scored point = {.count = 1, .first = i, .x = test->x1 + (size_t)PLANE * (size_t)i};
+        double reward;
+        ORW_CALL(orw_reward_score(test->reward, test->self->tape, &point, &reward));
+        test->weight[i] = (float)exp(tau * reward);
+    }
     for (int p = 0; p < PROBES; p++) {
         orw_stream stream = orw_stream_open((uint64_t)seed, ORW_PURPOSE_TEST, 0, (uint32_t)p);
         const float *x1 = test->x1 + (size_t)PLANE * orw_stream_below(&stream, (uint32_t)test->support);

@@ -62,6 +62,11 @@ bool orw_is_choice(const char *choices, const char *word);
 /* The fewest digits that read back as the same double: equal numbers have equal texts, different ones different. */
 enum { ORW_REAL_CHARACTERS = 32 };
 void orw_real_text(double value, char text[ORW_REAL_CHARACTERS]);
+/* Significant digits of `value` that show two digits of a change by `difference`: at least `fewest`, at most 17. */
+int orw_digits_to_show(double value, double difference, int fewest);
+/* A score without loss: nine digits of a float32, else those that read back as the same double. NaN has no sign. */
+char *orw_score_text(double score, char text[ORW_REAL_CHARACTERS]);
+#define ORW_SCORE_TEXT(score) orw_score_text(score, (char[ORW_REAL_CHARACTERS]){""})
 
 /* Passes a failure on. For code with something to unwind: ORW_TRY jumps to `label` with `status` set. */
 #define ORW_CALL(expression)                                                                                           \

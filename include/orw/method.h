@@ -23,9 +23,9 @@ typedef struct orw_batch {
     int groups;            /* samples i and j of equal i % groups have the same condition; 1: no conditions */
     int turn;              /* number, in turn, of the first sample's condition */
     orw_rollout *rollouts; /* of this rank's shards, one each, for methods that train on steps; else NULL */
-    float *reward;         /* [plan.batch], the same on every rank */
+    double *reward;        /* [plan.batch], the same on every rank */
     int parts;             /* scores per sample in `part` */
-    float *part;   /* [plan.batch, parts], likewise: what rewards are summed from, and are evaluated beside them */
+    double *part;  /* [plan.batch, parts], likewise: what rewards are summed from, and are evaluated beside them */
     float *weight; /* [plan.batch], likewise */
     float *common_weight; /* [plan.batch], likewise: b of orw_weighted_flow, of the weights of the sample's prompt */
     uint8_t *left_out;    /* [plan.batch], likewise: 1 where the reward is not finite (finetune.on_nan = skip) */

@@ -11,8 +11,8 @@
  * methods        orw_method, orw_method_of_run, orw_method_clear
  * fine-tuning    orw_place, ORW_STAGES_OF_RUN, orw_place_identity, orw_finetune_setup, orw_finetune
  *
- * A reward plugin includes reward_plugin.h instead. Everything else in this folder is kept for compatibility: it stays
- * declared and exported, and compiles without warnings, but new programs should not use it. */
+ * A reward plugin includes reward_plugin.h instead. Everything else in this folder may change with a release, and new
+ * programs should not use it. */
 #ifndef ORW_ORW_H
 #define ORW_ORW_H
 

@@ -58,6 +58,8 @@ struct orw_reward {
     /* reward[count]: each a function of its own sample and caption alone, and always the same. The tape is free for use
      * (not recording). Not collective. */
     orw_status (*score)(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward);
+    /* The same in double precision, in place of `score`. */
+    orw_status (*score_double)(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward);
     void (*close)(orw_reward *self); /* NULL: the state is one of malloc, or NULL */
     /* What an open one holds. */
     const orw_model *with; /* the model that it needs; borrowed */
@@ -90,7 +92,8 @@ const orw_reward *orw_reward_kind(int i); /* the entries of the register; NULL a
 orw_status orw_reward_open(const char *name, const char *argument, const orw_reward_host *host, orw_reward **reward);
 /* One that needs a model and nothing else. */
 orw_status orw_reward_open_model(const char *name, const orw_model *model, orw_reward **reward);
-orw_status orw_reward_score(const orw_reward *reward, orw_tape *tape, const orw_scored *samples, float *values);
+/* values[count]; NaN where the reward writes none. */
+orw_status orw_reward_score(const orw_reward *reward, orw_tape *tape, const orw_scored *samples, double *values);
 /* The most samples that it is to score at a time, on any rank (reward.piece); 0: a shard, on the rank that owns it. */
 int orw_reward_piece(const orw_reward *reward, const orw_config *config);
 void orw_reward_destroy(orw_reward **reward);
@@ -153,8 +156,8 @@ void orw_rewards_clear(orw_rewards *rewards);
 orw_rewards orw_rewards_only(orw_reward *reward); /* of weight 1; borrowed */
 /* each[count, parts], the scores of the first `parts`. Not collective. */
 orw_status orw_rewards_score(const orw_rewards *rewards, int parts, orw_tape *tape, const orw_scored *samples,
-                             float *each);
-float orw_rewards_sum(const orw_rewards *rewards, const float *each); /* the reward, of a sample's scores */
+                             double *each);
+double orw_rewards_sum(const orw_rewards *rewards, const double *each); /* the reward, of a sample's scores */
 /* Is it more than one reward as it is? Then tables and samples have columns of its parts. */
 bool orw_rewards_is_sum(const orw_rewards *rewards);
 /* Do tables have the column unscored_share? With python:, and under finetune.on_nan = worst with a command or plugin.

@@ -102,6 +102,7 @@ orw_status orw_samples_write(const orw_comm *comm, const orw_plan *plan, const c
 typedef struct orw_samples_list {
     const char *name;
     const float *numbers;
+    const double *scores; /* in place of `numbers`, stored as float64 */
 } orw_samples_list;
 orw_status orw_samples_write_lists(const orw_comm *comm, const orw_plan *plan, const char *path, int height, int width,
                                    int channels, const float *x, const orw_samples_list *lists,
@@ -109,7 +110,8 @@ orw_status orw_samples_write_lists(const orw_comm *comm, const orw_plan *plan, c
 typedef struct orw_samples {
     int count, height, width, channels;
     uint8_t *pixels;
-    float *reward, *weight, *class_of, *prompt; /* NULL where the file has none */
+    double *reward; /* NULL where the file has none; likewise the others */
+    float *weight, *class_of, *prompt;
 } orw_samples;
 orw_status orw_samples_read(const char *path, orw_samples *samples); /* free with orw_samples_free */
 void orw_samples_free(orw_samples *samples);

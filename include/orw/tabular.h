@@ -64,10 +64,11 @@ typedef struct orw_sheet {
     const float *classes; /* [count]; NULL: none */
     int extras;
     const char *const *extra_names; /* [extras], "reward" */
-    const float *const *extra;      /* [extras][count] */
+    const double *const *extra;     /* [extras][count] */
 } orw_sheet;
-/* A header and the rows. Numbers have the fewest digits that read back as the same float32. A text that a spreadsheet
- * would take for a formula gets an apostrophe in front, which orw_tabular_open takes off. */
+/* A header and the rows. Numbers have the fewest digits that read back as the same float32, or as the same double where
+ * they are no float32. A text that a spreadsheet would take for a formula gets an apostrophe in front, which
+ * orw_tabular_open takes off. */
 void orw_sheet_print(const orw_sheet *sheet, char separator, char decimal, FILE *out);
 bool orw_sheet_takes(const char *path); /* NAME.csv, NAME.tsv or NAME.npy */
 /* Written aside and renamed. NAME.npy is float32 [count, columns] and nothing else. With `decimal_comma` NAME.csv has

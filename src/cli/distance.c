@@ -54,8 +54,9 @@ typedef struct real_images {
     orw_encoder *encoder; /* in its place */
     orw_tape *tape;
     int count, width;
-    float *features, *reward; /* [count, width], [count] */
-    double *weight;           /* [count], of the last tilt */
+    float *features; /* [count, width] */
+    double *reward;  /* [count] */
+    double *weight;  /* [count], of the last tilt */
     orw_gaussian *all;
 } real_images;
 
@@ -95,7 +96,7 @@ static orw_status score_images(orw_cli_scorer *scorer, real_images *real) {
     for (int done = 0; done < real->count; done += BATCH) {
         const int batch = real->count - done < BATCH ? real->count - done : BATCH;
         int which[BATCH];
-        float each[BATCH * ORW_MOST_REWARDS];
+        double each[BATCH * ORW_MOST_REWARDS];
         for (int i = 0; i < batch; i++) which[i] = orw_dataset_spread(scorer->data, done + i, real->count);
         ORW_CALL(orw_cli_scorer_score(scorer, which, batch, done, each));
         for (int i = 0; i < batch; i++)
@@ -158,7 +159,8 @@ static orw_status score_samples(const orw_cli_scorer *scorer, orw_dataset *sampl
                                 double *mean) {
     const orw_rewards *rewards = &scorer->rewards;
     const size_t D = (size_t)samples->height * (size_t)samples->width * (size_t)samples->channels;
-    float *x = malloc(BATCH * D * sizeof *x), each[BATCH * ORW_MOST_REWARDS];
+    float *x = malloc(BATCH * D * sizeof *x);
+    double each[BATCH * ORW_MOST_REWARDS];
     orw_status status = x ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", BATCH);
     double sum = 0;
     *scored = *samples;
@@ -169,7 +171,7 @@ static orw_status score_samples(const orw_cli_scorer *scorer, orw_dataset *sampl
             orw_dataset_image(samples, orw_dataset_spread(samples, done + i, count), false, x + (size_t)i * D);
         status = orw_rewards_score(rewards, rewards->count, scorer->tape, &batch, each);
         for (int i = 0; i < batch.count && status == ORW_OK; i++) {
-            const float reward = orw_rewards_sum(rewards, each + i * rewards->count);
+            const double reward = orw_rewards_sum(rewards, each + i * rewards->count);
             if (!isfinite(reward)) continue;
             memmove(scored->pixels + (size_t)scored->count++ * D,
                     samples->pixels + (size_t)orw_dataset_spread(samples, done + i, count) * D, D);

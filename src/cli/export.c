@@ -46,7 +46,7 @@ static orw_status print_lists(const orw_sheet *sheet) {
     printf("%s\n", sheet->classes ? "\t" ORW_SAMPLES_CLASS : "");
     for (int i = 0; i < sheet->count; i++) {
         printf("%d", i);
-        for (int e = 0; e < sheet->extras; e++) printf("\t%.9g", orw_cli_printable(sheet->extra[e][i]));
+        for (int e = 0; e < sheet->extras; e++) printf("\t%s", ORW_SCORE_TEXT(sheet->extra[e][i]));
         if (sheet->classes) printf("\t%.9g", orw_cli_printable(sheet->classes[i]));
         printf("\n");
     }
@@ -65,23 +65,34 @@ static orw_status print_samples(const char *path, const char *name) {
     const struct {
         const char *name;
         const float *of;
-    } columns[] = {{"reward", samples.reward},
-                   {"weight", samples.weight},
-                   {ORW_SAMPLES_CLASS, samples.class_of},
-                   {ORW_SAMPLES_PROMPT, samples.prompt}};
+    } columns[] = {
+        {"weight", samples.weight}, {ORW_SAMPLES_CLASS, samples.class_of}, {ORW_SAMPLES_PROMPT, samples.prompt}};
     enum { COLUMNS = sizeof columns / sizeof *columns };
-    printf("# sample");
+    printf("# sample%s", samples.reward ? "\treward" : "");
     for (int c = 0; c < COLUMNS; c++)
         if (columns[c].of) printf("\t%s", columns[c].name);
     printf("\n");
     for (int i = 0; i < samples.count; i++) {
         printf("%d", i);
+        if (samples.reward) printf("\t%s", ORW_SCORE_TEXT(samples.reward[i]));
         for (int c = 0; c < COLUMNS; c++)
             if (columns[c].of) printf("\t%.9g", orw_cli_printable(columns[c].of[i]));
         printf("\n");
     }
     orw_samples_free(&samples);
     return ORW_OK;
+}
+
+/* Nine digits, and for rewards more where their offset would hide their spread. */
+static void print_cell(const cli_table *table, int64_t row, int column) {
+    const double *values = table->values + row * table->columns;
+    const char *name = table->names[column];
+    int digits = 9;
+    for (int c = 0; c < table->columns; c++)
+        if (strcmp(table->names[c], "reward_sd") == 0 &&
+            orw_is_choice("reward|part", ORW_FORMAT("%.*s", (int)strcspn(name, "_"), name)))
+            digits = orw_digits_to_show(values[column], values[c], digits);
+    printf("%.*g", digits, values[column]);
 }
 
 static orw_status print_table(const char *path, const char *name) {
@@ -95,8 +106,10 @@ static orw_status print_table(const char *path, const char *name) {
     for (int c = 0; c < table.columns; c++) printf("%s%s", c ? "\t" : "# ", table.names[c]);
     printf("\n");
     for (int64_t r = 0; r < table.rows; r++)
-        for (int c = 0; c < table.columns; c++)
-            printf("%.9g%c", table.values[r * table.columns + c], c + 1 < table.columns ? '\t' : '\n');
+        for (int c = 0; c < table.columns; c++) {
+            print_cell(&table, r, c);
+            putchar(c + 1 < table.columns ? '\t' : '\n');
+        }
     orw_cli_table_free(&table);
     return ORW_OK;
 }
@@ -213,7 +226,10 @@ static orw_status print_last(const char *name, int files, char **paths) {
             goto done;
         }
         ORW_TRY(status, print_origin(paths[f]), done);
-        for (int c = 0; c < table.columns; c++) printf("\t%.9g", table.values[(table.rows - 1) * table.columns + c]);
+        for (int c = 0; c < table.columns; c++) {
+            putchar('\t');
+            print_cell(&table, table.rows - 1, c);
+        }
         printf("\n");
         orw_cli_table_free(&table);
     }

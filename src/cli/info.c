@@ -74,7 +74,7 @@ static orw_status describe_rewards(const char *path) {
     ORW_CALL(orw_samples_read_rows(path, &sheet));
     if (!sheet) ORW_CALL(orw_samples_read(path, &samples));
     const int count = sheet ? sheet->count : samples.count;
-    const float *reward = samples.reward;
+    const double *reward = samples.reward;
     for (int e = 0; sheet && e < sheet->extras; e++)
         if (strcmp(sheet->extra_names[e], "reward") == 0) reward = sheet->extra[e];
     double sum = 0, least = INFINITY, most = -INFINITY;
@@ -86,7 +86,8 @@ static orw_status describe_rewards(const char *path) {
         least = fmin(least, reward[i]);
         most = fmax(most, reward[i]);
     }
-    if (finite) printf("reward: mean %.6g, from %.6g to %.6g\n", sum / finite, least, most);
+    const int digits = orw_digits_to_show(most, most - least, 6);
+    if (finite) printf("reward: mean %.*g, from %.*g to %.*g\n", digits, sum / finite, digits, least, digits, most);
     if (reward && finite < count) printf("reward: not finite for %d of %d samples\n", count - finite, count);
     return ORW_OK;
 }

@@ -27,11 +27,11 @@ enum { BATCH = 32, TAUS = 10 };
 static const double rounding = 1e-3;
 
 typedef struct measures {
-    orw_progress progress;         /* of a slow reward, which is not to look like one that hangs */
-    int scored;                    /* every image counts four times */
-    int count, columns;            /* columns: the reward, and the parts of a sum behind it */
-    int *which;                    /* [count] */
-    float *scores, *again, *alone; /* [count, columns] */
+    orw_progress progress;          /* of a slow reward, which is not to look like one that hangs */
+    int scored;                     /* every image counts four times */
+    int count, columns;             /* columns: the reward, and the parts of a sum behind it */
+    int *which;                     /* [count] */
+    double *scores, *again, *alone; /* [count, columns] */
     double minimum[1 + ORW_MOST_REWARDS], maximum[1 + ORW_MOST_REWARDS], mean[1 + ORW_MOST_REWARDS],
         sd[1 + ORW_MOST_REWARDS], not_finite[1 + ORW_MOST_REWARDS], repeat[1 + ORW_MOST_REWARDS],
         others[1 + ORW_MOST_REWARDS];
@@ -44,21 +44,21 @@ typedef struct measures {
 
 /* Scores `count` images together into rows of `into`; backwards: the last one first. */
 static orw_status score_some(orw_cli_scorer *scorer, const measures *m, int first, int count, bool backwards,
-                             float *into) {
+                             double *into) {
     const orw_rewards *rewards = &scorer->rewards;
-    float each[BATCH * ORW_MOST_REWARDS];
+    double each[BATCH * ORW_MOST_REWARDS];
     int which[BATCH] = {0};
     for (int i = 0; i < count; i++) which[i] = m->which[first + (backwards ? count - 1 - i : i)];
     ORW_CALL(orw_cli_scorer_score(scorer, which, count, first, each));
     for (int i = 0; i < count; i++) {
-        float *row = into + (size_t)(first + (backwards ? count - 1 - i : i)) * (size_t)m->columns;
+        double *row = into + (size_t)(first + (backwards ? count - 1 - i : i)) * (size_t)m->columns;
         row[0] = orw_rewards_sum(rewards, each + i * rewards->count);
         for (int c = 1; c < m->columns; c++) row[c] = each[i * rewards->count + c - 1];
     }
     return ORW_OK;
 }
 
-static orw_status score_all(orw_cli_scorer *scorer, measures *m, int batch, bool backwards, float *into) {
+static orw_status score_all(orw_cli_scorer *scorer, measures *m, int batch, bool backwards, double *into) {
     for (int i = 0; i < m->count; i += batch) {
         const int some = m->count - i < batch ? m->count - i : batch;
         ORW_CALL(score_some(scorer, m, i, some, backwards, into));
@@ -70,10 +70,10 @@ static orw_status score_all(orw_cli_scorer *scorer, measures *m, int batch, bool
 /* ---------------------------------------------------------------- measures -------------------------------------- */
 
 /* How far column c of two tables is apart at most; where only one of them is finite: infinitely. */
-static double apart(const measures *m, const float *a, const float *b, int c) {
+static double apart(const measures *m, const double *a, const double *b, int c) {
     double most = 0;
     for (int i = c; i < m->count * m->columns; i += m->columns) {
-        const double difference = fabs((double)a[i] - (double)b[i]);
+        const double difference = fabs(a[i] - b[i]);
         if (isfinite(a[i]) != isfinite(b[i])) return INFINITY;
         if (isfinite(a[i])) most = fmax(most, difference);
     }
@@ -87,15 +87,15 @@ static void summarise(measures *m, int c) {
     m->maximum[c] = -INFINITY;
     for (int i = c; i < m->count * m->columns; i += m->columns) {
         if (!isfinite(m->scores[i])) continue;
-        m->minimum[c] = fmin(m->minimum[c], (double)m->scores[i]);
-        m->maximum[c] = fmax(m->maximum[c], (double)m->scores[i]);
-        sum += (double)m->scores[i];
+        m->minimum[c] = fmin(m->minimum[c], m->scores[i]);
+        m->maximum[c] = fmax(m->maximum[c], m->scores[i]);
+        sum += m->scores[i];
         finite++;
     }
     m->not_finite[c] = m->count - finite;
     m->mean[c] = sum / finite;
     for (int i = c; i < m->count * m->columns; i += m->columns)
-        if (isfinite(m->scores[i])) squares += pow((double)m->scores[i] - m->mean[c], 2);
+        if (isfinite(m->scores[i])) squares += pow(m->scores[i] - m->mean[c], 2);
     m->sd[c] = finite > 1 ? sqrt(squares / (finite - 1)) : 0;
     if (finite == 0) m->minimum[c] = m->maximum[c] = NAN;
 }
@@ -123,7 +123,10 @@ static orw_status measure(orw_cli_scorer *scorer, measures *m) {
 
 static void print_row(const measures *m, const char *name, const double *values) {
     printf("%s", name);
-    for (int c = 0; c < m->columns; c++) printf("\t%.9g", isnan(values[c]) ? NAN : values[c]);
+    for (int c = 0; c < m->columns; c++) {
+        const int digits = orw_digits_to_show(values[c], m->sd[c] / 100, 9);
+        printf("\t%.*g", digits, isnan(values[c]) ? NAN : values[c]);
+    }
     printf("\n");
 }
 
@@ -131,8 +134,8 @@ static void print_row(const measures *m, const char *name, const double *values)
 static double effective(const measures *m, double tau) {
     double sum = 0, squares = 0;
     for (int i = 0; i < m->count; i++) {
-        const float r = m->scores[i * m->columns];
-        const double w = isfinite(r) ? exp(tau * ((double)r - m->maximum[0])) : 0;
+        const double r = m->scores[i * m->columns];
+        const double w = isfinite(r) ? exp(tau * (r - m->maximum[0])) : 0;
         sum += w;
         squares += w * w;
     }
@@ -143,7 +146,7 @@ static double effective(const measures *m, double tau) {
 static double mean_weight(const measures *m, double tau) {
     double sum = 0;
     for (int i = 0; i < m->count; i++)
-        if (isfinite(m->scores[i * m->columns])) sum += exp(tau * (double)m->scores[i * m->columns]);
+        if (isfinite(m->scores[i * m->columns])) sum += exp(tau * m->scores[i * m->columns]);
     return sum / (m->count - m->not_finite[0]);
 }
 
@@ -186,7 +189,7 @@ static bool print(const orw_rewards *rewards, const measures *m) {
                      "on how batches are cut",
                      name);
         const double most = fmax(fabs(m->minimum[c]), fabs(m->maximum[c]));
-        const bool whole = most > 0 && most < FLT_MIN;
+        const bool whole = most > 0 && most < FLT_MIN && (float)most == most;
         if (whole)
             orw_warn("%s: no sample has more than %.2g: are these the bytes of integers? expected 32-bit reals", name,
                      most);

@@ -20,14 +20,14 @@ static orw_status check_output(const char *to, bool decimal_comma) {
     return orw_error(ORW_ERR_INPUT, "--decimal-comma: found with %s, expected NAME.csv or NAME.tsv", to);
 }
 
-static const float *list_named(const orw_sheet *sheet, const char *name) {
+static const double *list_named(const orw_sheet *sheet, const char *name) {
     for (int e = 0; e < sheet->extras; e++)
         if (strcmp(sheet->extra_names[e], name) == 0) return sheet->extra[e];
     return NULL;
 }
 
 static orw_status write_rows(const char *to, const orw_sheet *sheet, bool decimal_comma) {
-    const float *unscored = is_array(to) ? list_named(sheet, "unscored") : NULL;
+    const double *unscored = is_array(to) ? list_named(sheet, "unscored") : NULL;
     int count = 0;
     for (int i = 0; unscored && i < sheet->count; i++) count += unscored[i] != 0;
     if (count) orw_warn("%s: %d of its rows got no score; NAME.csv marks them as unscored", to, count);
@@ -58,28 +58,29 @@ static orw_status export_table(const char *name, const char *place, const orw_cl
                decimal_comma);
 }
 
-/* Copies the rows of from[count, width] whose reward is finite to *to, which moves on. Returns the copy. */
-static const float *copy_scored(const float *from, int count, size_t width, const float *reward, float **to) {
-    const float *copy = *to;
+/* Copies the rows of `from`, of so many bytes, whose reward is finite to *to, which moves on. Returns the copy. */
+static const void *copy_scored(const void *from, int count, size_t bytes, const double *reward, void **to) {
+    const void *copy = *to;
     for (int i = 0; i < count; i++)
-        if (isfinite(reward[i])) *to = mempcpy(*to, from + (size_t)i * width, width * sizeof *from);
+        if (isfinite(reward[i])) *to = mempcpy(*to, (const char *)from + (size_t)i * bytes, bytes);
     return copy;
 }
 
 /* A samples file has zeros in place of a design whose reward is not finite. */
 static orw_status put_scored(const char *from, const char *place, const orw_sheet *all, bool decimal_comma) {
-    const float *reward = list_named(all, "reward");
+    const double *reward = list_named(all, "reward");
     orw_sheet kept = *all;
     for (int i = 0; reward && i < all->count; i++) kept.count -= !isfinite(reward[i]);
     if (kept.count == all->count) return put(place, all, decimal_comma);
     const size_t D = (size_t)all->columns->count, extras = (size_t)all->extras;
-    ORW_LOCAL(orw_free) float *numbers = calloc((size_t)all->count, (D + extras + 1) * sizeof *numbers);
-    ORW_LOCAL(orw_free) const float **lists = calloc(extras, sizeof *lists);
+    ORW_LOCAL(orw_free) void *numbers = calloc((size_t)all->count, extras * sizeof(double) + (D + 1) * sizeof(float));
+    ORW_LOCAL(orw_free) const double **lists = calloc(extras, sizeof *lists);
     if (!numbers || !lists) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its rows", from);
-    float *next = numbers;
-    kept.rows = copy_scored(all->rows, all->count, D, reward, &next);
-    if (all->classes) kept.classes = copy_scored(all->classes, all->count, 1, reward, &next);
-    for (size_t e = 0; e < extras; e++) lists[e] = copy_scored(all->extra[e], all->count, 1, reward, &next);
+    void *next = numbers;
+    for (size_t e = 0; e < extras; e++)
+        lists[e] = copy_scored(all->extra[e], all->count, sizeof(double), reward, &next);
+    kept.rows = copy_scored(all->rows, all->count, D * sizeof(float), reward, &next);
+    if (all->classes) kept.classes = copy_scored(all->classes, all->count, sizeof(float), reward, &next);
     kept.extra = lists;
     orw_warn("%s: %d of %d samples were skipped for lack of a score (finetune.on_nan), and are left out", from,
              all->count - kept.count, all->count);

@@ -286,7 +286,7 @@ static orw_status describe(const request *asked, const models *m, const orw_solv
 
 static orw_status write_samples(const orw_comm *comm, const orw_plan *plan, const orw_space *space,
                                 const orw_space_output *output, const orw_dictionary *about) {
-    const orw_samples_list lists[] = {{ORW_SAMPLES_CLASS, output->classes}, {NULL, NULL}};
+    const orw_samples_list lists[] = {{ORW_SAMPLES_CLASS, .numbers = output->classes}, {0}};
     return orw_cli_named(space->kind->write(space, comm, plan, output->path, output->samples, lists, about),
                          output->path);
 }

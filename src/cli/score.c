@@ -2,7 +2,6 @@
 #include "scoring.h"
 
 #include <limits.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -28,14 +27,9 @@ static void print_header(const orw_rewards *rewards) {
     printf("\n");
 }
 
-/* NaN without its sign, which readers of tables do not know. */
-static double printed(float value) {
-    return isnan(value) ? (double)NAN : (double)value;
-}
-
-static void print_line(const orw_rewards *rewards, int index, const float *each) {
-    printf("%d\t%.9g", index, printed(orw_rewards_sum(rewards, each)));
-    for (int p = 0; p < rewards->count && orw_rewards_is_sum(rewards); p++) printf("\t%.9g", printed(each[p]));
+static void print_line(const orw_rewards *rewards, int index, const double *each) {
+    printf("%d\t%s", index, ORW_SCORE_TEXT(orw_rewards_sum(rewards, each)));
+    for (int p = 0; p < rewards->count && orw_rewards_is_sum(rewards); p++) printf("\t%s", ORW_SCORE_TEXT(each[p]));
     printf("\n");
 }
 
@@ -48,7 +42,7 @@ static orw_status print_scores(orw_cli_scorer *scorer, const request *asked) {
     int left = data->count - asked->first, count = asked->count && asked->count < left ? asked->count : left;
     for (int done = 0; done < count; done += BATCH) {
         int which[BATCH], batch = count - done < BATCH ? count - done : BATCH;
-        float each[BATCH * ORW_MOST_REWARDS];
+        double each[BATCH * ORW_MOST_REWARDS];
         for (int i = 0; i < batch; i++) which[i] = asked->first + done + i;
         ORW_CALL(orw_cli_scorer_score(scorer, which, batch, which[0], each));
         if (done == 0) print_header(rewards);

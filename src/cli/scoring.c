@@ -257,7 +257,7 @@ void orw_cli_scorer_close(orw_cli_scorer *scorer) {
     orw_config_destroy(&scorer->config);
 }
 
-orw_status orw_cli_scorer_score(orw_cli_scorer *scorer, const int *which, int count, int64_t index, float *each) {
+orw_status orw_cli_scorer_score(orw_cli_scorer *scorer, const int *which, int count, int64_t index, double *each) {
     const orw_reward_host *host = &scorer->host;
     const size_t D = (size_t)host->height * (size_t)host->width * (size_t)host->channels;
     const size_t width = (size_t)host->condition_width;

@@ -44,6 +44,6 @@ typedef struct orw_cli_scorer {
 orw_status orw_cli_scorer_open(const char *key, const orw_cli_scored *asked, orw_cli_scorer *scorer);
 void orw_cli_scorer_close(orw_cli_scorer *scorer);
 /* each[count, parts] of the images which[count], scored together; the first has the global index `index`. */
-orw_status orw_cli_scorer_score(orw_cli_scorer *scorer, const int *which, int count, int64_t index, float *each);
+orw_status orw_cli_scorer_score(orw_cli_scorer *scorer, const int *which, int count, int64_t index, double *each);
 
 #endif

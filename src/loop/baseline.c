@@ -36,18 +36,18 @@ static double mean_there(const float *moments, double seen, double all) {
 /* The batch with rewards and weights of its own, to try others in. */
 typedef struct trial {
     orw_batch batch;
-    float *own;       /* [3, plan.batch]: the batch's reward, weight and log_ratio */
+    double *own;      /* [2, plan.batch]: the batch's reward, weight and log_ratio */
     double log_ratio; /* sum over the samples that are not left out */
 } trial;
 
 static orw_status open_trial(const orw_batch *batch, trial *try) {
     const size_t count = (size_t)batch->plan.batch;
-    *try = (trial){.batch = *batch, .own = malloc(3 * count * sizeof(float))};
+    *try = (trial){.batch = *batch, .own = malloc(2 * count * sizeof(double))};
     if (!try->own) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %zu samples", count);
     try->batch.reward = try->own;
-    try->batch.weight = try->own + count;
+    try->batch.weight = (float *)(try->own + count);
     if (!batch->log_ratio) return ORW_OK;
-    try->batch.log_ratio = try->own + 2 * count;
+    try->batch.log_ratio = try->batch.weight + count;
     for (size_t i = 0; i < count; i++)
         if (!batch->left_out[i]) try->log_ratio += batch->log_ratio[i];
     return ORW_OK;
@@ -57,12 +57,12 @@ static orw_status open_trial(const orw_batch *batch, trial *try) {
  * on average. No more than any weight so far, be it too large for a number. */
 static double weigh_instead(const orw_baseline *self, trial *try, int i, double reward) {
     const orw_batch *batch = self->batch;
-    const size_t bytes = (size_t)batch->plan.batch * sizeof(float);
+    const size_t count = (size_t)batch->plan.batch;
     const int others = orw_batch_present(batch) - 1;
-    memcpy(try->batch.reward, batch->reward, bytes);
-    try->batch.reward[i] = (float)reward;
+    memcpy(try->batch.reward, batch->reward, count * sizeof *batch->reward);
+    try->batch.reward[i] = reward;
     if (batch->log_ratio) {
-        memcpy(try->batch.log_ratio, batch->log_ratio, bytes);
+        memcpy(try->batch.log_ratio, batch->log_ratio, count * sizeof *batch->log_ratio);
         try->batch.log_ratio[i] = others > 0 ? (float)((try->log_ratio - batch->log_ratio[i]) / others) : 0;
     }
     if (orw_weigh_samples(self->setup->method, &try->batch) != ORW_OK) return (double)self->state.most;
@@ -74,7 +74,8 @@ static float learn_point(const orw_baseline *self, trial *try, const orw_seen *s
                          float *report) {
     const double most = (double)self->state.most, share = self->setup->method->control_variate;
     const double all = (double)self->batch->common_weight[seen->image.first + i], w = (double)seen->weight[i] / most;
-    const double s = weigh_instead(self, try, seen->image.first + i, fmin(reward, (double)self->state.top)) / most;
+    const double top = fmax(self->best[0], self->state.top);
+    const double s = weigh_instead(self, try, seen->image.first + i, fmin(reward, top)) / most;
     const double sums[MOMENTS] = {1, s, w, s * s, s * w};
     const int k = time_of(seen->t[i]) * MOMENTS;
     for (int m = 0; m < MOMENTS; m++) report[k + m] += (float)sums[m];
@@ -85,7 +86,7 @@ orw_status orw_baseline_at(const void *baseline, const orw_seen *seen, float *b,
     const orw_baseline *self = baseline;
     const orw_rewards *rewards = self->setup->rewards;
     const size_t count = (size_t)seen->image.count, parts = (size_t)rewards->trained;
-    float *each = malloc((count * parts + 1) * sizeof *each);
+    double *each = malloc((count * parts + 1) * sizeof *each);
     if (!each) return orw_error(ORW_ERR_SYSTEM, "no memory to score %zu samples", count);
     trial try = {0};
     orw_status status = open_trial(self->batch, &try);
@@ -96,7 +97,7 @@ orw_status orw_baseline_at(const void *baseline, const orw_seen *seen, float *b,
     if (status == ORW_OK) status = orw_rewards_score(rewards, rewards->trained, self->side, &predicted, each);
     free(images);
     for (size_t i = 0; i < count && status == ORW_OK; i++) {
-        const double reward = (double)orw_rewards_sum(rewards, each + i * parts);
+        const double reward = orw_rewards_sum(rewards, each + i * parts);
         b[i] = self->batch->common_weight[seen->image.first + (int)i];
         if ((seen->present && seen->present[i] == 0) || !isfinite(reward) || !(self->state.most > 0)) continue;
         b[i] = learn_point(self, &try, seen, (int)i, reward, report);
@@ -132,16 +133,17 @@ void orw_baseline_begin(orw_baseline *self) {
     memset(self->state.fresh, 0, sizeof self->state.fresh);
     self->state.kept = 1;
     self->state.top = self->state.next_top;
+    self->best[0] = self->best[1];
     if (self->state.next_most > self->state.most) raise_most(self);
     for (int i = 0; i < batch->plan.batch; i++) {
         if (batch->left_out[i]) continue;
-        self->state.next_top = fmaxf(self->state.next_top, batch->reward[i]);
+        self->best[1] = fmax(self->best[1], batch->reward[i]);
         self->state.next_most = fmaxf(self->state.next_most, batch->weight[i]);
     }
 }
 
 void orw_baseline_open(const orw_finetune_setup *setup, const orw_batch *batch, orw_tape *side,
                        orw_baseline *baseline) {
-    *baseline = (orw_baseline){.setup = setup, .batch = batch, .side = side};
+    *baseline = (orw_baseline){.setup = setup, .batch = batch, .side = side, .best = {-INFINITY, -INFINITY}};
     baseline->state.top = baseline->state.next_top = -INFINITY;
 }

@@ -9,8 +9,9 @@
 struct orw_best {
     int capacity;
     int64_t rounds; /* that were added: one that failed afterwards is repeated, and must not count twice */
-    float *x;       /* [capacity, D], behind the rewards */
-    float reward[]; /* [capacity]; -infinity: the place is free */
+    float *mark;    /* [capacity]; -infinity: the place is free. Checkpoints up to version 0.5.0 have the reward here */
+    float *x;       /* [capacity, D], behind the marks */
+    double reward[]; /* [capacity]; NaN: as the mark says */
 };
 
 bool orw_keeps_best(const orw_method *method) {
@@ -28,20 +29,29 @@ orw_status orw_best_open(orw_finetune_state *state) {
     if (!orw_keeps_best(&state->method)) return ORW_OK;
     const int capacity = orw_config_int(state->setup->place->config, "evaluate.count");
     const size_t numbers = (size_t)capacity * (1 + state->batch->D);
-    orw_best *best = state->best = calloc(1, sizeof *best + numbers * sizeof(float));
+    orw_best *best = state->best =
+        calloc(1, sizeof *best + (size_t)capacity * sizeof(double) + numbers * sizeof(float));
     if (!best) return orw_error(ORW_ERR_SYSTEM, "no memory to keep %d samples", capacity);
     best->capacity = capacity;
-    best->x = best->reward + capacity;
-    for (int k = 0; k < capacity; k++) best->reward[k] = -INFINITY;
+    best->mark = (void *)(best->reward + capacity);
+    best->x = best->mark + capacity;
+    for (int k = 0; k < capacity; k++) best->mark[k] = -INFINITY, best->reward[k] = NAN;
+    ORW_CALL(
+        orw_checkpoint_add_integers(state->work.checkpoint, "best_rewards", (void *)best->reward, (size_t)capacity));
+    orw_checkpoint_may_lack(state->work.checkpoint, "best_rewards");
     ORW_CALL(orw_checkpoint_add_integers(state->work.checkpoint, "best_rounds", &best->rounds, 1));
-    return orw_checkpoint_add_floats(state->work.checkpoint, "best", best->reward, numbers);
+    return orw_checkpoint_add_floats(state->work.checkpoint, "best", best->mark, numbers);
+}
+
+static double reward_at(const orw_best *best, int place) {
+    return isnan(best->reward[place]) ? best->mark[place] : best->reward[place];
 }
 
 /* An evaluation's samples take the conditions in turn: of the places of this one, that with the lowest reward. */
 static int worst_place(const orw_best *best, int condition, int conditions) {
     int worst = condition;
     for (int k = condition; k < best->capacity; k += conditions)
-        if (best->reward[k] < best->reward[worst]) worst = k;
+        if (reward_at(best, k) < reward_at(best, worst)) worst = k;
     return worst;
 }
 
@@ -52,7 +62,8 @@ orw_status orw_best_add(orw_finetune_state *state) {
     if (best->rounds > state->round) return ORW_OK;
     for (int i = 0; i < batch->plan.batch; i++) {
         const int place = worst_place(best, (batch->turn + i) % conditions, conditions);
-        if (batch->left_out[i] || place >= best->capacity || batch->reward[i] <= best->reward[place]) continue;
+        if (batch->left_out[i] || place >= best->capacity || batch->reward[i] <= reward_at(best, place)) continue;
+        best->mark[place] = 0;
         best->reward[place] = batch->reward[i];
         memcpy(best->x + (size_t)place * batch->D, orw_sample_at(&state->samples, i), batch->D * sizeof(float));
     }
@@ -63,5 +74,5 @@ orw_status orw_best_add(orw_finetune_state *state) {
 void orw_best_give(const orw_finetune_state *state, orw_sample_set *set) {
     if (!state->best) return;
     set->kept = state->best->x;
-    set->kept_reward = state->best->reward;
+    set->kept_mark = state->best->mark;
 }

@@ -85,7 +85,8 @@ static extent extent_of(const orw_sample_set *set, orw_cache_entry entry) {
     if (entry == ORW_CACHE_SAMPLES)
         return (extent){orw_ledger_row(set, ORW_ROW_DRAWN), orw_ledger_row(set, ORW_ROW_EVALUATIONS), ROWS * count,
                         count * set->batch->D};
-    return (extent){orw_ledger_row(set, ORW_ROW_SCORED), orw_ledger_scores(set), orw_ledger_score_count(set), 0};
+    return (extent){orw_ledger_row(set, ORW_ROW_SCORED), (void *)orw_ledger_scores(set),
+                    2 * orw_ledger_score_count(set), 0};
 }
 
 /* The entry as a checkpoint of these two arrays, and its folder. */
@@ -142,7 +143,7 @@ static orw_status write_entry(const orw_sample_set *set, orw_cache_entry entry) 
 static bool is_built_in(const orw_reward *reward) {
     const orw_reward *kind;
     for (int i = 0; (kind = orw_reward_kind(i)); i++)
-        if (kind->score == reward->score) return !kind->argument;
+        if (kind->score && kind->score == reward->score) return !kind->argument;
     return false;
 }
 

@@ -9,7 +9,7 @@ typedef struct scoring {
     const orw_sample_set *set;
     orw_score_cache *cache;
     size_t size;
-    float *scores; /* [batch, parts], in the ledger */
+    double *scores; /* [batch, parts], in the ledger */
 } scoring;
 
 static const float *sample_at(const scoring *self, int i) {
@@ -30,7 +30,7 @@ static orw_status score_sample(void *context, int i, int count) {
     const int parts = self->set->batch->parts;
     const bool wanted = first_equal(self, i) == i && orw_all_finite(sample.x, self->size);
     for (int p = 0; p < parts; p++) {
-        float score = NAN;
+        double score = NAN;
         if (wanted)
             ORW_CALL(orw_score_cache_score(self->cache, orw_score_cache_part_key(self->cache, rewards, p),
                                            rewards->part[p].reward, self->set->tape, &sample, &score));
@@ -39,7 +39,7 @@ static orw_status score_sample(void *context, int i, int count) {
     return ORW_OK;
 }
 
-static orw_status collect(const scoring *self, float *part) {
+static orw_status collect(const scoring *self, double *part) {
     const orw_batch *batch = self->set->batch;
     for (int i = 0; i < batch->plan.batch; i++)
         for (int p = 0; p < batch->parts; p++, part++) {
@@ -50,7 +50,7 @@ static orw_status collect(const scoring *self, float *part) {
     return ORW_OK;
 }
 
-orw_status orw_score_cached(const orw_sample_set *set, float *part) {
+orw_status orw_score_cached(const orw_sample_set *set, double *part) {
     const orw_place *place = set->setup->place;
     const orw_batch *batch = set->batch;
     const orw_schedule schedule = orw_comm_size(place->comm) > 1 ? ORW_SCHEDULE_DYNAMIC : ORW_SCHEDULE_STATIC;
@@ -62,6 +62,6 @@ orw_status orw_score_cached(const orw_sample_set *set, float *part) {
                                                  .done = orw_ledger_row(set, ORW_ROW_SCORED),
                                                  .work = score_sample,
                                                  .context = &self}));
-    ORW_CALL(orw_merge(place->comm, (size_t)batch->plan.batch * (size_t)batch->parts, self.scores));
+    ORW_CALL(orw_merge_scores(set));
     return orw_comm_agree(place->comm, collect(&self, part));
 }

@@ -21,7 +21,8 @@ typedef struct trial {
     const orw_config *config;
     orw_estimator *estimator;
     orw_sample_set set;
-    float *gradient, t[MOST], scores[MOST];
+    float *gradient, t[MOST];
+    double scores[MOST];
     const orw_reward *reward;
     orw_pace pace;
 } trial;

@@ -22,7 +22,7 @@ typedef struct drawing {
 } drawing;
 
 static bool is_kept(const orw_sample_set *set, int i) {
-    return set->kept && isfinite(set->kept_reward[i]);
+    return set->kept && isfinite(set->kept_mark[i]);
 }
 
 static orw_status draw_piece(void *context, int first, int count) {

@@ -40,9 +40,9 @@ orw_status orw_score_samples(orw_sample_set *set, uint64_t seed);
 orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored);
 orw_status orw_leave_out_unscored(orw_sample_set *set, uint64_t seed);
 /* part[plan.batch, parts] on every rank; with the set's `prompts` part[plan.batch, prompts, parts]. Collective. */
-orw_status orw_score_pieces(const orw_sample_set *set, float *part);
+orw_status orw_score_pieces(const orw_sample_set *set, double *part);
 enum { ORW_MOST_RECHECKED = 32 }; /* samples that it scores twice in a run, rounded up to two or more pieces */
-orw_status orw_score_cached(const orw_sample_set *set, float *part); /* the same, where there is a score cache */
+orw_status orw_score_cached(const orw_sample_set *set, double *part); /* the same, where there is a score cache */
 /* Did the rewards give sample i no finite number, whatever it counts as? The share of such samples. */
 bool orw_is_unscored(const orw_rewards *rewards, const orw_batch *batch, int i);
 double orw_unscored_share(const orw_rewards *rewards, const orw_batch *batch);
@@ -138,9 +138,10 @@ typedef struct orw_baseline {
     struct {
         float moments[ORW_BASELINE_MOMENTS], fresh[ORW_BASELINE_MOMENTS]; /* of earlier rounds; of this one */
         float kept;                                                       /* of the moments, when this round is over */
-        float top, most; /* the largest reward of earlier rounds, -infinity at first, and the largest weight */
-        float next_top, next_most; /* of this one as well */
+        float top, most; /* `best` of a checkpoint up to version 0.5.0, else -infinity; the largest earlier weight */
+        float next_top, next_most; /* of this round as well */
     } state;                       /* nothing but floats, as a checkpoint holds it */
+    double best[2];                /* the largest reward of earlier rounds, and of this one as well */
 } orw_baseline;
 
 /* What one shard learns from in one update. Borrowed. */

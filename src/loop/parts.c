@@ -4,6 +4,7 @@
 #include <stdlib.h>
 
 #include "finetune.h"
+#include "orw/local.h"
 
 /* Which parts have columns: [first, last), of which those from rewards->trained on are watched and have two. */
 typedef struct range {
@@ -45,12 +46,12 @@ static int summarise(const orw_batch *batch, int part, double *mean, double *dev
     int count = 0;
     for (int i = 0; i < batch->plan.batch; i++) {
         if (!counts(batch, i, part)) continue;
-        sum += (double)batch->part[i * batch->parts + part];
+        sum += batch->part[i * batch->parts + part];
         count++;
     }
     *mean = sum / count;
     for (int i = 0; i < batch->plan.batch; i++) {
-        const double apart = (double)batch->part[i * batch->parts + part] - *mean;
+        const double apart = batch->part[i * batch->parts + part] - *mean;
         if (counts(batch, i, part)) squares += apart * apart;
     }
     *deviation = count > 1 ? sqrt(squares / (count - 1)) : 0;
@@ -84,23 +85,26 @@ orw_status orw_part_samples(const orw_finetune_setup *setup, const orw_batch *ba
                             const char *path) {
     const orw_rewards *rewards = setup->rewards;
     const orw_place *place = setup->place;
-    orw_samples_list lists[ORW_MOST_REWARDS + 5] = {{"reward", batch->reward}, {"weight", weight}};
+    orw_samples_list lists[ORW_MOST_REWARDS + 5] = {{"reward", .scores = batch->reward}, {"weight", .numbers = weight}};
     const int first = orw_rewards_is_sum(rewards) ? 0 : rewards->trained, samples = batch->plan.batch;
-    float *numbers = malloc((size_t)samples * ((size_t)batch->parts + 2) * sizeof *numbers), *next = numbers;
-    ORW_CALL(orw_comm_agree(place->comm, numbers ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to store samples")));
-    for (int p = first; p < batch->parts; p++, next += samples) {
-        for (int i = 0; i < samples; i++) next[i] = batch->part[i * batch->parts + p];
-        lists[2 + p - first] = (orw_samples_list){rewards->part[p].column, next};
+    ORW_LOCAL(orw_free) double *scores = calloc((size_t)samples, (size_t)batch->parts * sizeof *scores);
+    ORW_LOCAL(orw_free) float *numbers = calloc((size_t)samples, 2 * sizeof *numbers);
+    float *next = numbers;
+    ORW_CALL(orw_comm_agree(place->comm,
+                            scores && numbers ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to store samples")));
+    for (int p = first; p < batch->parts; p++) {
+        double *part = scores + (size_t)p * (size_t)samples;
+        for (int i = 0; i < samples; i++) part[i] = batch->part[i * batch->parts + p];
+        lists[2 + p - first] = (orw_samples_list){rewards->part[p].column, .scores = part};
     }
     orw_samples_list *list = lists + 2 + batch->parts - first;
     if (orw_counts_as_worst(place->config)) {
         for (int i = 0; i < samples; i++) next[i] = orw_is_unscored(rewards, batch, i);
-        *list++ = (orw_samples_list){"unscored", next};
+        *list++ = (orw_samples_list){"unscored", .numbers = next};
         next += samples;
     }
     if (tell_conditions(&setup->conditions, batch, next))
-        *list = (orw_samples_list){setup->conditions.width == 1 ? ORW_SAMPLES_CLASS : ORW_SAMPLES_PROMPT, next};
-    const orw_status status = orw_store_samples(setup, batch, lists, path);
-    free(numbers);
-    return status;
+        *list =
+            (orw_samples_list){setup->conditions.width == 1 ? ORW_SAMPLES_CLASS : ORW_SAMPLES_PROMPT, .numbers = next};
+    return orw_store_samples(setup, batch, lists, path);
 }

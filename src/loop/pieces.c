@@ -17,7 +17,7 @@ typedef struct scoring {
     size_t D;       /* of an image */
     const float *x; /* the images that are here, */
     int start;      /* from this one on */
-    float *one;     /* of one call: scores, */
+    double *one;    /* of one call: scores, */
     float *copies;  /* and under several prompts its sample so many times */
     int sent;       /* samples that this rank has given to the rewards */
 } scoring;
@@ -38,7 +38,6 @@ static orw_scored samples_of(const scoring *self, int first, int count) {
 
 /* Into self->one. */
 static orw_status call_reward(const scoring *self, int part, const orw_scored *samples) {
-    for (int i = 0; i < samples->count; i++) self->one[i] = NAN; /* what a reward does not say, it has not scored */
     return orw_reward_score(self->set->setup->rewards->part[part].reward, self->set->tape, samples, self->one);
 }
 
@@ -88,17 +87,17 @@ static int pieces_to_check(const scoring *self) {
 
 /* Rounding may differ between calls, as on a GPU. The batch's range is no scale for that: one penalty of -1e9 would
  * hide every difference. */
-static bool scores_agree(float one, float other) {
+static bool scores_agree(double one, double other) {
     if (!isfinite(one) || !isfinite(other)) return !isfinite(one) && !isfinite(other);
-    return fabsf(one - other) <= 1e-4f * fmaxf(fabsf(one), fabsf(other));
+    return fabs(one - other) <= 1e-4 * fmax(fabs(one), fabs(other));
 }
 
-static void warn_of_difference(const scoring *self, int part, int64_t sample, float first, float second) {
+static void warn_of_difference(const scoring *self, int part, int64_t sample, double first, double second) {
     const orw_reward *reward = self->set->setup->rewards->part[part].reward;
     orw_warn("%s: the reward %s is not repeatable: sample %lld scored %g beside other processes, then %g. Unless it is "
              "random, samples may be getting each other's scores through files in the shared working directory; "
              "expected its files in %s",
-             self->set->pace->stage, reward->label, (long long)sample, (double)first, (double)second,
+             self->set->pace->stage, reward->label, (long long)sample, first, second,
              strcmp(reward->name, "plugin") == 0 ? "a folder for each process" : "the folder $ORW_SCRATCH");
 }
 
@@ -115,7 +114,7 @@ static orw_status check_part(const scoring *self, int part) {
         const orw_scored samples = samples_of(self, self->start + piece / cuts * shard + within, size);
         ORW_CALL(call_reward(self, part, &samples));
         for (int i = 0; i < samples.count; i++) {
-            const float first = orw_ledger_scores(self->set)[(samples.first + i) * batch->parts + part];
+            const double first = orw_ledger_scores(self->set)[(samples.first + i) * batch->parts + part];
             if (scores_agree(first, self->one[i])) continue;
             warn_of_difference(self, part, samples.first + i, first, self->one[i]);
             return ORW_OK;
@@ -165,7 +164,7 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     else if (self.asked > 0 && orw_comm_size(comm) > 1)
         self.schedule = ORW_SCHEDULE_DYNAMIC;
     const size_t most = (size_t)(set->prompts ? set->prompts : self.piece);
-    ORW_LOCAL(orw_free) float *one = self.one = malloc(most * sizeof *one);
+    ORW_LOCAL(orw_free) double *one = self.one = malloc(most * sizeof *one);
     ORW_LOCAL(orw_free) float *copies = self.copies = malloc(((size_t)set->prompts * self.D + 1) * sizeof *copies);
     /* cppcheck-suppress memleak ; ORW_LOCAL frees it */
     ORW_CALL(orw_comm_agree(
@@ -174,11 +173,11 @@ static orw_status score_parts(const orw_sample_set *set, int first, bool check) 
     self.start = orw_decodes_locally(setup) ? batch->start : 0;
     ORW_CALL(run_scoring(&self, first, wanted));
     if (!check) return ORW_OK;
-    ORW_CALL(orw_merge(comm, orw_ledger_score_count(set), orw_ledger_scores(set)));
+    ORW_CALL(orw_merge_scores(set));
     return orw_deal(comm, 1, check_parts, &self); /* rank 0 works and the others sleep */
 }
 
-orw_status orw_score_pieces(const orw_sample_set *set, float *part) {
+orw_status orw_score_pieces(const orw_sample_set *set, double *part) {
     const orw_batch *batch = set->batch;
     const size_t count = orw_ledger_score_count(set);
     bool check;
@@ -188,7 +187,7 @@ orw_status orw_score_pieces(const orw_sample_set *set, float *part) {
         while (piece_of(set->setup, first) != piece_of(set->setup, p)) first++;
         if (first == p) ORW_CALL(score_parts(set, p, check));
     }
-    ORW_CALL(orw_merge(set->setup->place->comm, count, orw_ledger_scores(set)));
+    ORW_CALL(orw_merge_scores(set));
     memcpy(part, orw_ledger_scores(set), count * sizeof *part);
     return ORW_OK;
 }

@@ -56,7 +56,7 @@ orw_status orw_proposals_draw(orw_finetune_state *state) {
 
 static orw_status observe(orw_finetune_state *state) {
     const orw_batch *batch = state->batch;
-    ORW_LOCAL(orw_free) float *rewards = calloc((size_t)batch->plan.batch, sizeof *rewards);
+    ORW_LOCAL(orw_free) double *rewards = calloc((size_t)batch->plan.batch, sizeof *rewards);
     if (!rewards) return orw_error(ORW_ERR_SYSTEM, "no memory for %d rewards", batch->plan.batch);
     for (int i = 0; i < state->distinct; i++) /* in batch->reward, a failure has the worst reward */
         rewards[i] = orw_rewards_sum(state->setup->rewards, batch->part + (ptrdiff_t)i * batch->parts);

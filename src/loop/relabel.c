@@ -42,7 +42,7 @@ static void tell_batch(const orw_batch *pairs, orw_batch *batch) {
         int own = i * prompts + (batch->turn + i) % prompts;
         for (int entry = i * prompts; entry < (i + 1) * prompts; entry++)
             if (!isfinite(pairs->reward[entry])) own = entry;
-        memcpy(batch->part + i * parts, pairs->part + own * parts, (size_t)parts * sizeof(float));
+        memcpy(batch->part + i * parts, pairs->part + own * parts, (size_t)parts * sizeof *batch->part);
         batch->reward[i] = pairs->reward[own];
     }
 }

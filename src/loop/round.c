@@ -54,17 +54,17 @@ static void warn_of_constants(orw_finetune_state *state) {
     const orw_rewards *rewards = state->setup->rewards;
     if (orw_counts_as_worst(state->setup->place->config) && orw_unscored_share(rewards, batch) > 0) return;
     for (int p = 0; p < rewards->trained; p++) {
-        float least = INFINITY, most = -INFINITY;
+        double least = INFINITY, most = -INFINITY;
         for (int i = 0; i < batch->plan.batch; i++) {
             if (batch->left_out[i]) continue;
-            least = fminf(least, batch->part[i * batch->parts + p]);
-            most = fmaxf(most, batch->part[i * batch->parts + p]);
+            least = fmin(least, batch->part[i * batch->parts + p]);
+            most = fmax(most, batch->part[i * batch->parts + p]);
         }
         const int count = state->distinct - batch->left_out_count;
         if (least != most || count < 2 || state->told_constant[p]) continue;
         state->told_constant[p] = true;
         orw_warn("round %d: %s is %g for all %d samples: nothing can be learnt from a reward while it is constant",
-                 batch->round, *rewards->part[p].column ? rewards->part[p].column : "the reward", (double)most, count);
+                 batch->round, *rewards->part[p].column ? rewards->part[p].column : "the reward", most, count);
     }
 }
 
@@ -110,12 +110,12 @@ static float loss_scale(const orw_finetune_state *state) {
 /* Once: a method's threshold, such as ReFT's, can lie above every reward. Constant rewards have their own warning. */
 static void warn_of_empty_selection(orw_finetune_state *state) {
     const orw_batch *batch = state->batch;
-    float least = INFINITY, most = -INFINITY;
+    double least = INFINITY, most = -INFINITY;
     if (!state->method.shares || state->told_empty) return;
     for (int i = 0; i < batch->plan.batch; i++) {
         if (batch->weight[i] > 0) return;
-        least = fminf(least, batch->reward[i]);
-        most = fmaxf(most, batch->reward[i]);
+        least = fmin(least, batch->reward[i]);
+        most = fmax(most, batch->reward[i]);
     }
     if (least >= most) return;
     state->told_empty = true;

@@ -16,6 +16,11 @@ static orw_status repeat_conditions(orw_sample_set *set) {
     return ORW_OK;
 }
 
+/* Floats of the ledger before its scores, which are aligned as doubles. */
+static size_t scores_offset(const orw_batch *batch) {
+    return ((size_t)batch->plan.batch * (ORW_ROW_SCORED + (size_t)batch->parts) + 1) / 2 * 2;
+}
+
 static orw_status open_batch(orw_sample_set *set, int count, int parts) {
     const orw_finetune_setup *setup = set->setup;
     const orw_conditions *conditions = &setup->conditions;
@@ -32,7 +37,7 @@ static orw_status open_batch(orw_sample_set *set, int count, int parts) {
     ORW_CALL(orw_batch_set_conditions(set->batch, conditions, 0));
     ORW_CALL(repeat_conditions(set));
     ORW_CALL(orw_batch_set_parts(set->batch, parts));
-    set->ledger_size = (size_t)count * (ORW_ROW_SCORED + (size_t)parts) + orw_ledger_score_count(set);
+    set->ledger_size = scores_offset(set->batch) + 2 * orw_ledger_score_count(set);
     set->ledger = calloc(set->ledger_size, sizeof *set->ledger);
     if (orw_decodes_locally(setup))
         set->images = malloc(((size_t)set->batch->local * orw_image_size(setup) + 1) * sizeof(float));
@@ -109,8 +114,12 @@ float *orw_ledger_row(const orw_sample_set *set, int row) {
     return set->ledger + (size_t)row * (size_t)set->batch->plan.batch;
 }
 
-float *orw_ledger_scores(const orw_sample_set *set) {
-    return orw_ledger_row(set, ORW_ROW_SCORED + set->batch->parts);
+double *orw_ledger_scores(const orw_sample_set *set) {
+    return (void *)(set->ledger + scores_offset(set->batch));
+}
+
+orw_status orw_merge_scores(const orw_sample_set *set) {
+    return orw_merge(set->setup->place->comm, 2 * orw_ledger_score_count(set), (void *)orw_ledger_scores(set));
 }
 
 size_t orw_ledger_score_count(const orw_sample_set *set) {

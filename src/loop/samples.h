@@ -37,8 +37,8 @@ typedef struct orw_sample_set {
     size_t ledger_size;
     bool assigned; /* `decoded` was set, and x1 is its encoding */
     bool blanked;  /* samples that are left out may have become zeros */
-    /* [count, D] and [count], borrowed, or NULL: those with a finite reward take the place of drawn samples. */
-    const float *kept, *kept_reward;
+    /* [count, D] and [count], borrowed, or NULL: those with a finite mark take the place of drawn samples. */
+    const float *kept, *kept_mark;
     /* What was drawn: with the place's identity, it tells whether saved samples are these. */
     const orw_field *policy;
     orw_purpose purpose;
@@ -60,8 +60,9 @@ const int *orw_sample_conditions(const orw_sample_set *set, int first);
 /* Every rank gets the rows of a pool that the `work` of orw_fill_row has written. Collective. */
 orw_status orw_gather_filled(const orw_sample_set *set, const orw_pool *pool);
 float *orw_ledger_row(const orw_sample_set *set, int row);
-float *orw_ledger_scores(const orw_sample_set *set); /* [samples, prompts or 1, parts] */
+double *orw_ledger_scores(const orw_sample_set *set); /* [samples, prompts or 1, parts], two floats wide each */
 size_t orw_ledger_score_count(const orw_sample_set *set);
+orw_status orw_merge_scores(const orw_sample_set *set);   /* collective */
 int orw_samples_done(const orw_sample_set *set, int row); /* by such a row of `done`, as far as this rank knows */
 /* A pass of the network over all samples, whose `done` is this row. Afterwards every rank has the results, which `work`
  * writes into the next one. Collective. */

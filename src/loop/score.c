@@ -19,24 +19,24 @@ static const char *blamed(const orw_rewards *rewards, const orw_batch *batch, in
 }
 
 orw_status orw_check_rewards(orw_batch *batch, bool skip, uint64_t seed, const orw_rewards *rewards) {
-    float most = 0;
+    double most = 0;
     memset(batch->left_out, 0, (size_t)batch->plan.batch);
     batch->left_out_count = 0;
-    for (int i = 0; i < batch->plan.batch; i++) most = fmaxf(most, fabsf(batch->reward[i]));
-    if (most > 0 && most < FLT_MIN)
+    for (int i = 0; i < batch->plan.batch; i++) most = fmax(most, fabs(batch->reward[i]));
+    if (most > 0 && most < FLT_MIN && (float)most == most)
         return orw_error(
             ORW_ERR_NUMERIC,
             "round %d: no reward is more than %.2g: are these the bytes of integers? expected 32-bit reals",
-            batch->round, (double)most);
+            batch->round, most);
     for (int i = 0; i < batch->plan.batch; i++) {
         if (isfinite(batch->reward[i])) continue;
         const char *reward = blamed(rewards, batch, i);
         if (!skip)
             return orw_error(ORW_ERR_NUMERIC,
                              "round %d, sample %d, seed %llu: reward %s is %g; expected a finite number", batch->round,
-                             i, (unsigned long long)seed, reward, (double)batch->reward[i]);
+                             i, (unsigned long long)seed, reward, batch->reward[i]);
         orw_warn("round %d, sample %d, seed %llu: reward %s is %g; left out", batch->round, i, (unsigned long long)seed,
-                 reward, (double)batch->reward[i]);
+                 reward, batch->reward[i]);
         batch->left_out[i] = 1;
         batch->left_out_count++;
     }
@@ -57,19 +57,18 @@ double orw_unscored_share(const orw_rewards *rewards, const orw_batch *batch) {
 
 /* Just below the lowest reward, so that failures rank last; 1 less where all are equal, or failing would cost nothing.
  * NaN: none is finite. */
-static float worst_of(const orw_batch *scored) {
-    float least = NAN, most = NAN;
+static double worst_of(const orw_batch *scored) {
+    double least = NAN, most = NAN;
     for (int i = 0; i < scored->plan.batch; i++) {
         if (!isfinite(scored->reward[i])) continue;
-        least = fminf(least, scored->reward[i]);
-        most = fmaxf(most, scored->reward[i]);
+        least = fmin(least, scored->reward[i]);
+        most = fmax(most, scored->reward[i]);
     }
-    const float below = least == 0 ? -FLT_MIN : nextafterf(least, -INFINITY);
-    return least < most ? below : fminf(least - 1, below);
+    return fmin(least - (least < most ? FLT_EPSILON * (most - least) : 1), nextafter(least, -INFINITY));
 }
 
 /* The batches of a budget are small, so one may well fail as a whole. */
-static float worst_of_trial(const orw_sample_set *set) {
+static double worst_of_trial(const orw_sample_set *set) {
     const orw_score_list *tried = &orw_context_of(set->setup->place->config)->tried;
     orw_warn("%s: the reward failed on every design", set->pace->stage);
     return worst_of(&(orw_batch){.plan.batch = tried->count, .reward = tried->scores});
@@ -97,7 +96,7 @@ orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored) {
         scored->reward[i] = orw_rewards_sum(setup->rewards, scored->part + i * parts);
     }
     if (!orw_counts_as_worst(setup->place->config)) return ORW_OK;
-    float worst = worst_of(scored);
+    double worst = worst_of(scored);
     if (isnan(worst) && cached) worst = worst_of_trial(set);
     if (isnan(worst))
         return orw_error(ORW_ERR_NUMERIC,
@@ -124,12 +123,11 @@ orw_status orw_score_samples(orw_sample_set *set, uint64_t seed) {
 }
 
 orw_status orw_summarise_rewards(const orw_batch *batch, orw_summary *summary) {
-    float *present = malloc((size_t)batch->plan.batch * sizeof *present);
-    bool good = present != NULL;
-    if (good) {
-        memcpy(present, batch->reward, (size_t)batch->plan.batch * sizeof *present);
-        good = orw_summarise(present, orw_batch_keep_present(batch, 1, present), summary);
-    }
+    double *present = malloc((size_t)batch->plan.batch * sizeof *present);
+    int count = 0;
+    for (int i = 0; present && i < batch->plan.batch; i++)
+        if (!batch->left_out[i]) present[count++] = batch->reward[i];
+    const bool good = present && orw_summarise(present, count, summary);
     free(present);
     return good ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to summarise %d rewards", batch->plan.batch);
 }

@@ -51,7 +51,9 @@ static orw_status open_work(orw_finetune_state *state) {
     ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "sums", &state->sums.updates,
                                          sizeof state->sums / sizeof(int64_t)));
     ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "in_pieces", &state->in_pieces, 1));
-    for (const char *const *name = (const char *const[]){"baseline", "sums", "in_pieces", NULL}; *name; name++)
+    ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "baseline_best", (void *)state->baseline.best, 2));
+    for (const char *const *name = (const char *const[]){"baseline", "baseline_best", "sums", "in_pieces", NULL}; *name;
+         name++)
         orw_checkpoint_may_lack(work->checkpoint, *name); /* those of earlier versions do */
     ORW_CALL(orw_best_open(state));
     ORW_CALL(make_columns(state));

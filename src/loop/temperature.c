@@ -74,7 +74,7 @@ static double find_tau(orw_batch *batch, int groups, const double *gap, double s
     if (widest == 0) return 0;
     double low = 1e-6 / widest, high = 20 / narrowest; /* all weights are equal; only the best have any */
     for (int step = 0; step < 40; step++) {
-        const double middle = sqrt(low * high);
+        const double middle = isnormal(low * high) ? sqrt(low * high) : sqrt(low) * sqrt(high);
         if (set_weights(batch, groups, gap, middle) < squares)
             low = middle;
         else

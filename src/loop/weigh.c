@@ -73,9 +73,9 @@ void orw_take_common(const orw_method *method, orw_batch *batch) {
 }
 
 static orw_status weigh_some(const orw_method *method, orw_batch *batch) {
-    float least = INFINITY;
+    double least = INFINITY;
     for (int i = 0; i < batch->plan.batch; i++)
-        if (!batch->left_out[i]) least = fminf(least, batch->reward[i]);
+        if (!batch->left_out[i]) least = fmin(least, batch->reward[i]);
     for (int i = 0; i < batch->plan.batch; i++)
         if (batch->left_out[i]) batch->reward[i] = least;
     orw_status status = method->weigh(method, batch);

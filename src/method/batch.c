@@ -13,7 +13,7 @@ orw_status orw_batch_create(const orw_plan *plan, size_t D, orw_batch **batch) {
         made->start = plan->first * plan->per_shard;
         made->x1 = calloc((size_t)made->local * D, sizeof(float));
         made->groups = 1;
-        made->reward = calloc((size_t)plan->batch, sizeof(float));
+        made->reward = calloc((size_t)plan->batch, sizeof(double));
         made->weight = calloc((size_t)plan->batch, sizeof(float));
         made->common_weight = calloc((size_t)plan->batch, sizeof(float));
         made->left_out = calloc((size_t)plan->batch, 1);

@@ -9,7 +9,7 @@
 /* w = exp(tau r), divided by a mean as method->normalise says, 0 for samples that are left out; the same of any
  * score[plan.batch]. */
 orw_status orw_weigh_exponential(const orw_method *self, orw_batch *batch);
-orw_status orw_weigh_scores(const orw_method *self, orw_batch *batch, const float *score);
+orw_status orw_weigh_scores(const orw_method *self, orw_batch *batch, const double *score);
 /* A = (r - mean) / standard deviation, as method->advantage says; over the samples of a comparison in methods with a
  * `group`. 0 where all rewards are equal, and for samples that are left out. */
 orw_status orw_weigh_advantage(const orw_method *self, orw_batch *batch);

@@ -16,7 +16,7 @@ const orw_option orw_raft_options[] = {
 /* Does sample i stand before sample j? What is left out stands behind all others. */
 static bool ranks_before(const orw_batch *batch, int i, int j) {
     if (batch->left_out[i] != batch->left_out[j]) return batch->left_out[j];
-    float a = batch->reward[i], b = batch->reward[j];
+    double a = batch->reward[i], b = batch->reward[j];
     return a > b || (a == b && i < j);
 }
 

@@ -18,10 +18,10 @@ const orw_option orw_reft_options[] = {
 static orw_status weigh(const orw_method *self, orw_batch *batch) {
     const double margin = self->own[0];
     int count = batch->plan.batch, present = count - batch->left_out_count;
-    double mean = 0, square = 0;
-    for (int i = 0; i < count; i++) /* exact for equal rewards, whose mean none exceeds */
-        if (!batch->left_out[i]) mean += batch->reward[i];
-    mean /= present;
+    double mean = 0, square = 0, least = INFINITY;
+    for (int i = 0; i < count; i++)
+        if (!batch->left_out[i]) mean += batch->reward[i], least = fmin(least, batch->reward[i]);
+    mean = fmax(mean / present, least); /* or rounding would let equal rewards exceed their mean */
     for (int i = 0; i < count; i++)
         if (!batch->left_out[i]) square += (batch->reward[i] - mean) * (batch->reward[i] - mean) / present;
     double threshold = mean + margin * sqrt(square);

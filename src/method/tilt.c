@@ -36,10 +36,9 @@ static orw_status open(orw_method *self, const orw_config *config) {
 static orw_status weigh(const orw_method *self, orw_batch *batch) {
     if (!batch->log_ratio) return orw_weigh_exponential(self, batch);
     const double beta = self->own[0];
-    float *score = malloc((size_t)batch->plan.batch * sizeof *score);
+    double *score = malloc((size_t)batch->plan.batch * sizeof *score);
     if (!score) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", batch->plan.batch);
-    for (int i = 0; i < batch->plan.batch; i++)
-        score[i] = (float)((double)batch->reward[i] - beta * batch->log_ratio[i]);
+    for (int i = 0; i < batch->plan.batch; i++) score[i] = batch->reward[i] - beta * batch->log_ratio[i];
     orw_status status = orw_weigh_scores(self, batch, score);
     free(score);
     return status;

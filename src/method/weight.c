@@ -10,7 +10,7 @@
 
 /* What is taken from the exponents of samples first, first + step, ...: their mean is 1 in the end, so that any
  * constant will do; none where none is needed. */
-static double exponent_shift(const orw_method *self, const orw_batch *batch, const float *score, int first, int step) {
+static double exponent_shift(const orw_method *self, const orw_batch *batch, const double *score, int first, int step) {
     double top = -INFINITY;
     if (self->normalise == ORW_NORMALISE_NONE) return 0;
     for (int i = first; i < batch->plan.batch; i += step)
@@ -20,7 +20,7 @@ static double exponent_shift(const orw_method *self, const orw_batch *batch, con
 
 /* The weights of samples first, first + step, ...: divided by their mean over those that take part, if that is asked
  * for. */
-static orw_status weigh_group(const orw_method *self, orw_batch *batch, const float *score, int first, int step) {
+static orw_status weigh_group(const orw_method *self, orw_batch *batch, const double *score, int first, int step) {
     const double shift = exponent_shift(self, batch, score, first, step);
     double sum = 0; /* 0 where nobody takes part, or all scores are minus infinity */
     int members = 0;
@@ -31,7 +31,7 @@ static orw_status weigh_group(const orw_method *self, orw_batch *batch, const fl
             return orw_error(ORW_ERR_NUMERIC,
                              "round %d, sample %d: weight exp(%g * %g) overflows; expected tau * reward below 88, or "
                              "weight.normalise=mean",
-                             batch->round, i, self->tau, (double)score[i]);
+                             batch->round, i, self->tau, score[i]);
         batch->weight[i] = (float)w;
         sum += w;
         counts = counts || batch->weight[i] > 0;
@@ -49,7 +49,7 @@ static orw_status weigh_group(const orw_method *self, orw_batch *batch, const fl
     return ORW_OK;
 }
 
-orw_status orw_weigh_scores(const orw_method *self, orw_batch *batch, const float *score) {
+orw_status orw_weigh_scores(const orw_method *self, orw_batch *batch, const double *score) {
     const int groups = self->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
     for (int g = 0; g < groups; g++) ORW_CALL(weigh_group(self, batch, score, g, groups));
     return ORW_OK;
@@ -61,23 +61,32 @@ orw_status orw_weigh_exponential(const orw_method *self, orw_batch *batch) {
 
 /* ---- A = (r - mean) / standard deviation ---- */
 
-/* Of `count` samples first, first + step, ...; 0 where all rewards are equal, but for the last digits that a float has,
- * and for what is left out. */
+/* Do rewards differ by no more than rounding? That of float32 where both are such numbers, but not both whole. */
+static bool are_equal(double least, double most) {
+    const bool single = (float)least == least && (float)most == most && (least != floor(least) || most != floor(most));
+    return !(most - least > 4 * (single ? FLT_EPSILON : DBL_EPSILON) * fmax(fabs(least), fabs(most)));
+}
+
+/* Of `count` samples first, first + step, ...; 0 where all rewards are equal, and for what is left out. */
 static void standardise(orw_batch *batch, int first, int step, int count) {
     double mean = 0, square = 0, least = INFINITY, most = -INFINITY;
     int members = 0;
     for (int k = 0, i = first; k < count; k++, i += step)
-        if (!batch->left_out[i]) mean += batch->reward[i], members++;
-    mean /= members; /* exact for equal rewards */
-    for (int k = 0, i = first; k < count; k++, i += step)
         if (!batch->left_out[i]) {
-            square += (batch->reward[i] - mean) * (batch->reward[i] - mean) / members;
+            mean += batch->reward[i];
+            members++;
             least = fmin(least, batch->reward[i]);
             most = fmax(most, batch->reward[i]);
         }
-    const bool equal = !(most - least > 4 * FLT_EPSILON * fmax(fabs(least), fabs(most)));
+    mean /= members;
+    const bool equal = are_equal(least, most);
+    const double unit = exp2(logb(most - least)); /* keeps the squares within range, and rounds nothing */
+    for (int k = 0, i = first; k < count; k++, i += step) {
+        const double apart = (batch->reward[i] - mean) / unit;
+        if (!batch->left_out[i]) square += apart * apart / members;
+    }
     for (int k = 0, i = first; k < count; k++, i += step)
-        batch->weight[i] = batch->left_out[i] || equal ? 0 : (float)((batch->reward[i] - mean) / sqrt(square));
+        batch->weight[i] = batch->left_out[i] || equal ? 0 : (float)((batch->reward[i] - mean) / unit / sqrt(square));
 }
 
 orw_status orw_weigh_advantage(const orw_method *self, orw_batch *batch) {

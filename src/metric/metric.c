@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-int orw_summarise(const float *x, int count, orw_summary *summary) {
+int orw_summarise(const double *x, int count, orw_summary *summary) {
     static const double at[5] = {0.05, 0.25, 0.5, 0.75, 0.95};
     double *sorted = count > 0 ? calloc((size_t)count, sizeof *sorted) : NULL;
     if (!sorted) return 0;
@@ -32,7 +32,7 @@ double orw_effective_sample_size(const float *weight, int count) {
 }
 
 /* Their mean reward; the weights' sum is 1. The largest exponent is 0. */
-static double tilt(const float *reward, int count, double lambda, double middle, double *weight) {
+static double tilt(const double *reward, int count, double lambda, double middle, double *weight) {
     double most = -INFINITY, sum = 0, mean = 0;
     for (int i = 0; i < count; i++)
         if (isfinite(reward[i])) most = fmax(most, lambda * (reward[i] - middle));
@@ -47,7 +47,7 @@ static double tilt(const float *reward, int count, double lambda, double middle,
     return mean;
 }
 
-int orw_tilt(const float *reward, int count, double mean, double *weight, double *lambda) {
+int orw_tilt(const double *reward, int count, double mean, double *weight, double *lambda) {
     enum { DOUBLINGS = 200, HALVINGS = 100 };
     double least = INFINITY, most = -INFINITY;
     for (int i = 0; i < count; i++) {

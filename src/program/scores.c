@@ -32,7 +32,8 @@ static orw_status choose_trial(const orw_experiment *self, orw_context *context,
     const size_t size = sample_size(self), D = orw_dataset_vector_size(space.data);
     const int count = all.count < MOST ? all.count : MOST;
     ORW_LOCAL(orw_free) float *x = calloc(2 * D, sizeof *x);
-    context->tried = (orw_score_list){0, calloc(MOST * size, sizeof(float)), calloc(MOST, sizeof(float))};
+    context->tried =
+        (orw_score_list){.samples = calloc(MOST * size, sizeof(float)), .scores = calloc(MOST, sizeof(double))};
     if (!x || !context->tried.samples || !context->tried.scores)
         return orw_error(ORW_ERR_SYSTEM, "no memory to try the reward");
     for (int i = 0; i < count; i++) {
@@ -58,7 +59,7 @@ static orw_status list_rows(const orw_experiment *self, orw_context *context) {
     const bool held_out = test && !*orw_config_text(self->program->config, "data.test");
     const int count = context->trial.count + (held_out ? test->set.count : 0);
     const size_t size = sample_size(self), trained = (size_t)context->trial.count * size;
-    context->rows = (orw_score_list){count, calloc((size_t)count * size, sizeof(float)), NULL};
+    context->rows = (orw_score_list){.count = count, .samples = calloc((size_t)count * size, sizeof(float))};
     if (!context->rows.samples) return orw_error(ORW_ERR_SYSTEM, "no memory for %d rows", count);
     memcpy(context->rows.samples, context->trial.samples, trained * sizeof(float));
     if (held_out) memcpy(context->rows.samples + trained, test->rows, (size_t)test->set.count * size * sizeof(float));
@@ -88,9 +89,7 @@ static orw_status take_given(orw_experiment *self, orw_context *context) {
     const size_t size = sample_size(self), count = (size_t)given->count;
     const uint64_t key = orw_score_cache_part_key(context->score_cache, &self->rewards, 0);
     if (count == 0) return ORW_OK;
-    const uint64_t digest = orw_digest(given->samples, count * size * sizeof(float), 0);
-    orw_append(self->runs.parents, sizeof self->runs.parents, "scores = %016" PRIx64 "\n",
-               orw_digest(given->scores, count * sizeof(float), digest));
+    orw_append(self->runs.parents, sizeof self->runs.parents, "scores = %016" PRIx64 "\n", given->digest);
     for (size_t i = 0; i < count; i++) {
         ORW_CALL(orw_score_cache_put(context->score_cache, key, given->samples + i * size, given->scores[i]));
         given->scores[i] = orw_rewards_sum(&self->rewards, &given->scores[i]);
@@ -103,7 +102,7 @@ static orw_status share_tried(const orw_experiment *self, orw_context *context, 
     const orw_comm *comm = self->program->comm;
     const orw_scored sample = {1, i, context->tried.samples + (size_t)i * sample_size(self), NULL};
     orw_score_cache *cache = context->score_cache;
-    float parts[ORW_MOST_REWARDS] = {0};
+    double parts[ORW_MOST_REWARDS] = {0};
     for (int p = 0; p < self->rewards.trained; p++) {
         const uint64_t key = orw_score_cache_part_key(cache, &self->rewards, p);
         orw_status status = ORW_OK;
@@ -120,11 +119,11 @@ static orw_status share_tried(const orw_experiment *self, orw_context *context, 
 /* The trial's designs lie between rows of the table, so their rewards should lie within the table's. */
 static void warn_of_other_scale(const orw_score_list *given, const orw_score_list *tried) {
     enum { FEWEST = 10 };
-    float least = INFINITY, most = -INFINITY;
+    double least = INFINITY, most = -INFINITY;
     int scored = 0, outside = 0;
     for (int i = 0; i < given->count; i++) {
-        least = fminf(least, given->scores[i]);
-        most = fmaxf(most, given->scores[i]);
+        least = fmin(least, given->scores[i]);
+        most = fmax(most, given->scores[i]);
     }
     for (int i = 0; i < tried->count; i++) {
         scored += !isnan(tried->scores[i]);

@@ -88,5 +88,4 @@ const orw_reward orw_reward_command = {.name = "command",
                                        .argument = "CMD",
                                        .check = check,
                                        .open = open,
-                                       .score = orw_worker_score,
                                        .close = orw_worker_close};

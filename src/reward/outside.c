@@ -146,9 +146,9 @@ orw_status orw_rewards_name_columns(int count, const char *const *names) {
 
 /* On a budget, a trial's calls are kept and counted like any others. */
 static orw_status score_trial(const orw_reward *reward, const orw_reward_host *host, const char *argument,
-                              const orw_scored *samples, float *scores) {
+                              const orw_scored *samples, double *scores) {
     orw_score_cache *cache = orw_score_cache_of(host->config);
-    if (!cache) return reward->score(reward, NULL, samples, scores);
+    if (!cache) return orw_reward_score(reward, NULL, samples, scores);
     orw_score_list *tried = &orw_context_of(host->config)->tried;
     if (tried->count < samples->first + samples->count) tried->count = (int)samples->first + samples->count;
     return orw_score_cache_score(cache, orw_score_cache_key(cache, reward, argument), reward, NULL, samples, scores);
@@ -162,7 +162,7 @@ static orw_status find_scored_sample(const orw_reward *reward, const orw_reward_
     const int count = trial.count < MOST ? trial.count : MOST;
     for (int i = TRIED; i < count; i++) {
         const size_t index = (size_t)i * (size_t)trial.count / (size_t)count;
-        float score = NAN;
+        double score = NAN;
         ORW_CALL(
             score_trial(reward, host, argument, &(orw_scored){1, i, trial.samples + index * D, conditions}, &score));
         if (isfinite(score)) return ORW_OK;
@@ -177,7 +177,8 @@ orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, c
     const orw_trial trial = trial_of(host);
     const size_t D = (size_t)host->height * (size_t)host->width * (size_t)host->channels;
     const size_t width = host->example ? (size_t)host->condition_width : 0;
-    float score[TRIED] = {0}, *grey = calloc(TRIED * D + 1, sizeof *grey);
+    double score[TRIED] = {0};
+    float *grey = calloc(TRIED * D + 1, sizeof *grey);
     int *conditions = calloc(TRIED * width + 1, sizeof *conditions);
     const orw_scored samples = {
         .count = TRIED, .x = trial.samples ? trial.samples : grey, .conditions = width ? conditions : NULL};

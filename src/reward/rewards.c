@@ -347,11 +347,10 @@ void orw_rewards_clear(orw_rewards *rewards) {
 /* ---------------------------------------------------------------- at work --------------------------------------- */
 
 orw_status orw_rewards_score(const orw_rewards *rewards, int parts, orw_tape *tape, const orw_scored *samples,
-                             float *each) {
-    float *one = malloc(((size_t)samples->count + 1) * sizeof *one);
+                             double *each) {
+    double *one = malloc(((size_t)samples->count + 1) * sizeof *one);
     orw_status status = one ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", samples->count);
     for (int p = 0; p < parts && status == ORW_OK; p++) {
-        for (int i = 0; i < samples->count; i++) one[i] = NAN; /* what a reward does not say, no other says for it */
         status = orw_reward_score(rewards->part[p].reward, tape, samples, one);
         for (int i = 0; i < samples->count && status == ORW_OK; i++) each[i * parts + p] = one[i];
     }
@@ -359,11 +358,11 @@ orw_status orw_rewards_score(const orw_rewards *rewards, int parts, orw_tape *ta
     return status;
 }
 
-float orw_rewards_sum(const orw_rewards *rewards, const float *each) {
+double orw_rewards_sum(const orw_rewards *rewards, const double *each) {
     double sum = 0;
     if (!orw_rewards_is_sum(rewards)) return each[0];
-    for (int p = 0; p < rewards->trained; p++) sum += rewards->part[p].weight * (double)each[p];
-    return (float)sum;
+    for (int p = 0; p < rewards->trained; p++) sum += rewards->part[p].weight * each[p];
+    return sum;
 }
 
 bool orw_rewards_is_sum(const orw_rewards *rewards) {
@@ -374,7 +373,7 @@ bool orw_rewards_count_unscored(const orw_rewards *rewards) {
     for (int p = 0; p < rewards->trained; p++) {
         const orw_reward *reward = rewards->part[p].reward;
         if (!reward) continue; /* only its column is asked for */
-        const orw_worker *worker = reward->score == orw_worker_score ? reward->state : NULL;
+        const orw_worker *worker = reward->score_double == orw_worker_score_double ? reward->state : NULL;
         if (worker && (worker->preamble || worker->tolerant)) return true;
         if (reward->score == orw_reward_plugin.score && orw_on_nan_is(orw_plugin_host(reward)->config, "worst"))
             return true;

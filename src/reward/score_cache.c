@@ -19,7 +19,7 @@
 
 typedef struct {
     uint64_t digest;
-    float score;
+    double score;
 } entry;
 
 struct orw_score_cache {
@@ -89,15 +89,22 @@ static orw_status insert(void **tree, entry added) {
     return node ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a score");
 }
 
-static entry entry_of(const orw_score_cache *self, uint64_t key, const float *sample, float score) {
+static entry entry_of(const orw_score_cache *self, uint64_t key, const float *sample, double score) {
     return (entry){orw_digest(sample, self->size * sizeof *sample, key), score};
 }
 
-orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, float score) {
+orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, double score) {
     return insert(&cache->tree, entry_of(cache, key, sample, score));
 }
 
 /* ---------------------------------------------------------------- files ----------------------------------------- */
+
+/* Up to version 0.5.0 a score was a float32, written with at most nine digits. */
+static double read_score(const char *text) {
+    char *end;
+    const double score = strtod(text, &end);
+    return end - text < (ptrdiff_t)sizeof "\t-1.23456789e-38" ? strtof(text, NULL) : score;
+}
 
 static orw_status load_file(orw_score_cache *self, const char *path) {
     ORW_LOCAL(orw_free) char *line = NULL;
@@ -110,7 +117,7 @@ static orw_status load_file(orw_score_cache *self, const char *path) {
         const uint64_t checksum = strtoull(line, &rest, 16);
         if (checksum != add_text(0, rest)) continue;
         const uint64_t digest = strtoull(rest, &rest, 16);
-        if (strcmp(rest, call_mark) != 0) status = insert(&self->tree, (entry){digest, strtof(rest, NULL)});
+        if (strcmp(rest, call_mark) != 0) status = insert(&self->tree, (entry){digest, read_score(rest)});
     }
     if (ferror(file)) status = orw_error(ORW_ERR_SYSTEM, "%s: cannot be read: %s", path, strerror(errno));
     fclose(file);
@@ -143,18 +150,18 @@ static orw_status append_line(const orw_score_cache *self, const char *text, boo
 }
 
 static orw_status append(const orw_score_cache *self, entry added, const float *sample, bool durable) {
-    enum { FIELD = 24 }; /* characters */
+    enum { FIELD = 32 }; /* characters */
     ORW_LOCAL(orw_free) char *text = malloc((self->size + 3) * FIELD);
     if (!text) return orw_error(ORW_ERR_SYSTEM, "no memory for a score");
     char *end = text + snprintf(text, FIELD, "\t%016" PRIx64, added.digest);
-    end += snprintf(end, FIELD, "\t%.9g", (double)added.score);
+    end += snprintf(end, FIELD, "\t%.16e", added.score);
     for (size_t k = 0; k < self->size; k++) end += snprintf(end, FIELD, "\t%.9g", (double)sample[k]);
     snprintf(end, FIELD, "\n");
     return append_line(self, text, durable);
 }
 
 orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw_reward *reward, orw_tape *tape,
-                                 const orw_scored *samples, float *scores) {
+                                 const orw_scored *samples, double *scores) {
     const double slow = 0.1; /* seconds of a call that is worth waiting for the disk */
     for (int i = 0; i < samples->count; i++) {
         const orw_scored one = {1, samples->first + i, samples->x + (size_t)i * cache->size, NULL};
@@ -162,7 +169,7 @@ orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw
         entry *const *known = tfind(&wanted, &cache->tree, compare_entries);
         if (!known) {
             const double began = orw_seconds();
-            ORW_CALL(reward->score(reward, tape, &one, &wanted.score));
+            ORW_CALL(orw_reward_score(reward, tape, &one, &wanted.score));
             ORW_CALL(append(cache, wanted, one.x, orw_seconds() - began > slow));
             ORW_CALL(insert(&cache->tree, wanted));
         }

@@ -82,6 +82,7 @@ orw_status orw_worker_take_words(orw_worker *me, const char *origin, const char 
 orw_status orw_worker_open(orw_reward *self, const orw_reward_host *host, const char *argument) {
     orw_worker *me = self->state = calloc(1, sizeof *me);
     if (!me) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward");
+    self->score_double = orw_worker_score_double;
     me->host = host;
     me->timeout = orw_config_real(host->config, "reward.timeout");
     me->piece = orw_piece_asked(host->config);
@@ -250,16 +251,13 @@ static orw_status score_piece(orw_worker *me, const orw_scored *samples, double 
     return ORW_OK;
 }
 
-orw_status orw_worker_score(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward) {
+orw_status orw_worker_score_double(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward) {
     orw_worker *me = self->state;
     const int size = me->piece ? me->piece : samples->count;
-    ORW_LOCAL(orw_free) double *scores = calloc((size_t)size + 1, sizeof *scores);
     (void)tape;
-    if (!scores) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its scores", me->name);
     for (int i = 0; i < samples->count; i += size) {
         const orw_scored piece = part_of(me->host, samples, i, samples->count - i < size ? samples->count - i : size);
-        ORW_CALL(score_piece(me, &piece, scores));
-        for (int k = 0; k < piece.count; k++) reward[i + k] = (float)scores[k];
+        ORW_CALL(score_piece(me, &piece, reward + i));
     }
     return ORW_OK;
 }

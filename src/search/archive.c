@@ -33,16 +33,18 @@ static orw_status grow(orw_archive *self) {
     const size_t capacity = 2 * (size_t)self->capacity + 64;
     int *order = reallocarray(self->order, capacity, sizeof *order);
     if (order) self->order = order;
+    double *reward = reallocarray(self->reward, capacity, sizeof *reward);
+    if (reward) self->reward = reward;
     self->feature_count = (size_t)orw_columns_feature_count(self->columns);
-    if (!order || !resize(&self->designs, capacity * (size_t)self->columns->count) ||
+    if (!order || !reward || !resize(&self->designs, capacity * (size_t)self->columns->count) ||
         !resize(&self->x, capacity * (size_t)self->columns->varying) ||
-        !resize(&self->features, capacity * self->feature_count) || !resize(&self->reward, capacity))
+        !resize(&self->features, capacity * self->feature_count))
         return orw_error(ORW_ERR_SYSTEM, "no memory for an archive of %zu designs", capacity);
     self->capacity = (int)capacity;
     return ORW_OK;
 }
 
-orw_status orw_archive_add(orw_archive *archive, const float *design, float reward) {
+orw_status orw_archive_add(orw_archive *archive, const float *design, double reward) {
     if (archive->count == archive->capacity) ORW_CALL(grow(archive));
     const int i = archive->count++;
     memcpy(orw_archive_design(archive, i), design, (size_t)archive->columns->count * sizeof *design);
@@ -55,7 +57,7 @@ orw_status orw_archive_add(orw_archive *archive, const float *design, float rewa
 
 static int compare_rewards(const void *a, const void *b, void *rewards) {
     const int i = *(const int *)a, j = *(const int *)b;
-    const float *reward = rewards;
+    const double *reward = rewards;
     return reward[i] == reward[j] ? i - j : reward[i] > reward[j] ? -1 : 1;
 }
 

@@ -15,7 +15,7 @@ typedef struct orw_archive {
     float *designs;       /* [count, columns->count], as they were scored */
     float *x;             /* [count, columns->varying], encoded for the flow */
     float *features;      /* [count, feature_count], in which distances are measured */
-    float *reward;        /* [count]; -infinity where the reward failed */
+    double *reward;       /* [count]; -infinity where the reward failed */
     int *order;           /* [count], best first, after orw_archive_sort */
 } orw_archive;
 
@@ -33,7 +33,7 @@ static inline float *orw_archive_features(const orw_archive *archive, int i) {
 
 void orw_archive_clear(orw_archive *archive);
 bool orw_archive_has(const orw_archive *archive, const float *design);
-orw_status orw_archive_add(orw_archive *archive, const float *design, float reward);
+orw_status orw_archive_add(orw_archive *archive, const float *design, double reward);
 void orw_archive_sort(orw_archive *archive);
 int orw_archive_scored(const orw_archive *archive); /* how many did not fail */
 /* If design i is one of more consecutive failures than the calls before them make plausible, their number; else 0. */

@@ -34,7 +34,7 @@ static void set_features(orw_gaussian_process *self, size_t i, const float *desi
 }
 
 /* The normal quantile of a reward's rank among rewards[count]. Equal ones share a rank, and failures come last. */
-static double quantile_of(float reward, const float *rewards, size_t count) {
+static double quantile_of(double reward, const double *rewards, size_t count) {
     double below = 0;
     for (size_t j = 0; j < count; j++) below += reward > rewards[j] ? 1 : reward == rewards[j] ? 0.5 : 0;
     return gsl_cdf_ugaussian_Pinv(fmax(below, 0.5) / (double)count);
@@ -42,7 +42,7 @@ static double quantile_of(float reward, const float *rewards, size_t count) {
 
 /* The mean quantile among rewards[count] of the designs that the search began with. So an unknown design is expected
  * to be like a row of the table, and not like the good designs that have been chosen since. */
-static double prior_mean(const orw_archive *archive, const float *rewards, size_t count) {
+static double prior_mean(const orw_archive *archive, const double *rewards, size_t count) {
     const int first = (int)fmin(fmax(ORW_FIRST_DESIGNS, archive->from_table), archive->count);
     int used = 0;
     double mean = 0;
@@ -54,7 +54,7 @@ static double prior_mean(const orw_archive *archive, const float *rewards, size_
 
 /* Targets are quantiles, less the prior's mean. */
 static void take_designs(orw_gaussian_process *self, const orw_archive *archive) {
-    float reward[MOST] = {0};
+    double reward[MOST] = {0};
     for (int rank = 0; rank < archive->count; rank++) {
         const int i = archive->order[rank];
         if (rank >= BEST && i < archive->count - LATEST) continue;

@@ -7,10 +7,14 @@
 #include "state.h"
 
 /* A function that is minimised keeps its own sign. */
-static float shown_reward(const orw_search *self, size_t rank) {
+static double shown_reward(const orw_search *self, size_t rank) {
     const orw_rewards *rewards = self->setup.rewards;
-    const float reward = self->archive.reward[self->archive.order[rank]];
+    const double reward = self->archive.reward[self->archive.order[rank]];
     return rewards->trained == 1 && rewards->part[0].weight == -1 ? 0 - reward : reward;
+}
+
+static double lead_over_median(const orw_archive *archive) {
+    return archive->reward[archive->order[0]] - archive->reward[archive->order[orw_archive_scored(archive) / 2]];
 }
 
 int orw_search_best_designs(const orw_search *self, int most, float *designs) {
@@ -29,9 +33,10 @@ orw_status orw_search_save(orw_search *self) {
     char path[ORW_PATH];
     if (orw_comm_rank(self->setup.place->comm) != 0) return ORW_OK;
     const size_t count = (size_t)orw_archive_scored(archive), size = (size_t)archive->columns->count;
-    ORW_LOCAL(orw_free) float *designs = calloc(count * (size + 2) + 1, sizeof *designs);
-    if (!designs) return orw_error(ORW_ERR_SYSTEM, "no memory to write %zu designs", count);
-    float *rewards = designs + count * size, *from_table = rewards + count;
+    ORW_LOCAL(orw_free) float *designs = calloc(count * size + 1, sizeof *designs);
+    ORW_LOCAL(orw_free) double *rewards = calloc(2 * count + 1, sizeof *rewards);
+    if (!designs || !rewards) return orw_error(ORW_ERR_SYSTEM, "no memory to write %zu designs", count);
+    double *from_table = rewards + count;
     orw_search_best_designs(self, (int)count, designs);
     for (size_t rank = 0; rank < count; rank++) {
         rewards[rank] = shown_reward(self, rank);
@@ -42,7 +47,7 @@ orw_status orw_search_save(orw_search *self) {
                              .rows = designs,
                              .extras = archive->from_table ? 2 : 1,
                              .extra_names = (const char *const[]){"reward", "from_table"},
-                             .extra = (const float *const[]){rewards, from_table}};
+                             .extra = (const double *const[]){rewards, from_table}};
     ORW_CALL(orw_place_path(self->setup.place, "best.csv", path, sizeof path));
     ORW_CALL(orw_sheet_write(&sheet, path, false));
     self->write_after = began + (orw_seconds() - began) / share;
@@ -59,12 +64,13 @@ orw_status orw_search_finish(orw_search *self, orw_dictionary *about) {
     if (archive->from_table) {
         size_t rank = 0;
         while (archive->order[rank] >= archive->from_table) rank++;
-        ORW_CALL(orw_dictionary_set(about, "best_reward_in_table", "%.9g", (double)shown_reward(self, rank)));
+        ORW_CALL(orw_dictionary_set(about, "best_reward_in_table", "%s", ORW_SCORE_TEXT(shown_reward(self, rank))));
     }
-    orw_log("%s: %d reward calls, %d failed; the best reward is %g (best.csv)", self->setup.place->directory, calls,
-            archive->count - orw_archive_scored(archive), (double)shown_reward(self, 0));
+    orw_log("%s: %d reward calls, %d failed; the best reward is %.*g (best.csv)", self->setup.place->directory, calls,
+            archive->count - orw_archive_scored(archive),
+            orw_digits_to_show(shown_reward(self, 0), lead_over_median(archive), 6), shown_reward(self, 0));
     ORW_CALL(orw_dictionary_set(about, "reward_calls", "%d", calls));
     ORW_CALL(orw_dictionary_set(about, "evaluated_on",
                                 "the first designs with the best ones, so even pure noise would show a gain"));
-    return orw_dictionary_set(about, "best_reward", "%.9g", (double)shown_reward(self, 0));
+    return orw_dictionary_set(about, "best_reward", "%s", ORW_SCORE_TEXT(shown_reward(self, 0)));
 }

@@ -71,7 +71,7 @@ static orw_status archive_records(orw_search *self, int end) {
     for (; self->observed < end; self->observed++) {
         const double *record = record_at(self, self->observed);
         read_design(self, self->observed, design);
-        ORW_CALL(orw_archive_add(&self->archive, design, (float)record[REWARD]));
+        ORW_CALL(orw_archive_add(&self->archive, design, record[REWARD]));
         self->last_new = (int64_t)record[ROUND];
     }
     orw_archive_sort(&self->archive);
@@ -142,7 +142,7 @@ orw_status orw_search_propose(orw_search *self, int round, const float *draws, f
     return ORW_OK;
 }
 
-orw_status orw_search_observe(orw_search *self, int round, int count, const float *rewards) {
+orw_status orw_search_observe(orw_search *self, int round, int count, const double *rewards) {
     for (int i = 0; i < count; i++) {
         record_at(self, self->observed + i)[ROUND] = round + 1;
         record_at(self, self->observed + i)[REWARD] = rewards[i];

@@ -102,7 +102,7 @@ static orw_status read_rows(const orw_space *space, const char *path, float **me
     ORW_CALL(orw_samples_read_rows(path, &sheet));
     if (!sheet || strcmp(sheet->columns->text, columns->text) != 0)
         return orw_error(ORW_ERR_INPUT, "%s: samples of other columns than the base model's", path);
-    const float *reward = sheet->extras && strcmp(sheet->extra_names[0], "reward") == 0 ? sheet->extra[0] : NULL;
+    const double *reward = sheet->extras && strcmp(sheet->extra_names[0], "reward") == 0 ? sheet->extra[0] : NULL;
     float *x = *measured = malloc((size_t)sheet->count * D * sizeof *x);
     if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d rows", sheet->count);
     *count = 0;

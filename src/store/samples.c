@@ -129,12 +129,14 @@ static orw_status write_content(hid_t file, const void *context) {
     ORW_CALL(describe(mine->comm, file, c->table ? "rows" : "images", c->table));
     ORW_CALL(write_rows(file, "index", H5T_STD_I64LE, H5T_NATIVE_INT64, 1, c->shape, mine, c->local.index));
     ORW_CALL(describe(mine->comm, file, "index", NULL));
-    for (const orw_samples_list *list = c->lists; list->name; list++)
-        if (list->numbers) {
-            ORW_CALL(write_rows(file, list->name, H5T_IEEE_F32LE, H5T_NATIVE_FLOAT, 1, c->shape, mine,
-                                list->numbers + mine->first));
-            ORW_CALL(describe(mine->comm, file, list->name, NULL));
-        }
+    for (const orw_samples_list *list = c->lists; list->name; list++) {
+        if (!list->numbers && !list->scores) continue;
+        ORW_CALL(list->scores ? write_rows(file, list->name, H5T_IEEE_F64LE, H5T_NATIVE_DOUBLE, 1, c->shape, mine,
+                                           list->scores + mine->first)
+                              : write_rows(file, list->name, H5T_IEEE_F32LE, H5T_NATIVE_FLOAT, 1, c->shape, mine,
+                                           list->numbers + mine->first));
+        ORW_CALL(describe(mine->comm, file, list->name, NULL));
+    }
     return ORW_OK;
 }
 
@@ -149,7 +151,7 @@ static orw_status transfer_list(rows *mine) {
 orw_status orw_samples_write(const orw_comm *comm, const orw_plan *plan, const char *path, int height, int width,
                              int channels, const float *x, const float *reward, const float *weight,
                              const orw_dictionary *about) {
-    const orw_samples_list lists[] = {{"reward", reward}, {"weight", weight}, {NULL, NULL}};
+    const orw_samples_list lists[] = {{"reward", .numbers = reward}, {"weight", .numbers = weight}, {0}};
     return orw_samples_write_lists(comm, plan, path, height, width, channels, x, lists, about);
 }
 
@@ -188,12 +190,25 @@ orw_status orw_samples_write_rows(const orw_comm *comm, const orw_plan *plan, co
     return write_file(comm, plan, path, c, about);
 }
 
-static orw_status read_column(hid_t file, const char *path, const char *name, int count, float **column) {
+static orw_status check_column(hid_t file, const char *path, const char *name, int count) {
     orw_h5_array array;
-    if (!orw_h5_has(file, name)) return ORW_OK;
     ORW_CALL(orw_h5_inspect(file, path, name, &array));
     if (array.rank != 1 || array.kind != H5T_FLOAT || array.shape[0] != (hsize_t)count)
         return orw_error(ORW_ERR_INPUT, "%s: '%s' is not a list of %d reals", path, name, count);
+    return ORW_OK;
+}
+
+static orw_status read_scores(hid_t file, const char *path, const char *name, int count, double **column) {
+    if (!orw_h5_has(file, name)) return ORW_OK;
+    ORW_CALL(check_column(file, path, name, count));
+    *column = malloc((size_t)count * sizeof **column + 1);
+    if (!*column) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
+    return orw_h5_read(file, name, H5T_NATIVE_DOUBLE, *column);
+}
+
+static orw_status read_column(hid_t file, const char *path, const char *name, int count, float **column) {
+    if (!orw_h5_has(file, name)) return ORW_OK;
+    ORW_CALL(check_column(file, path, name, count));
     *column = malloc((size_t)count * sizeof **column + 1);
     if (!*column) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
     return orw_h5_read(file, name, H5T_NATIVE_FLOAT, *column);
@@ -219,7 +234,7 @@ static orw_status read_samples(hid_t file, const char *path, orw_samples *sample
     samples->pixels = malloc((size_t)total);
     if (!samples->pixels) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
     ORW_CALL(orw_h5_read(file, "images", H5T_NATIVE_UINT8, samples->pixels));
-    ORW_CALL(read_column(file, path, "reward", samples->count, &samples->reward));
+    ORW_CALL(read_scores(file, path, "reward", samples->count, &samples->reward));
     ORW_CALL(read_column(file, path, "weight", samples->count, &samples->weight));
     ORW_CALL(read_column(file, path, ORW_SAMPLES_CLASS, samples->count, &samples->class_of));
     return read_column(file, path, ORW_SAMPLES_PROMPT, samples->count, &samples->prompt);
@@ -250,7 +265,8 @@ enum { MOST_LISTS = 32 };
 typedef struct stored_rows {
     orw_sheet sheet; /* first: it stands for the whole */
     orw_columns *columns;
-    float *x, *classes, *list[MOST_LISTS];
+    float *x, *classes;
+    double *list[MOST_LISTS];
     char name[MOST_LISTS][ORW_H5_NAME];
     const char *names[MOST_LISTS];
 } stored_rows;
@@ -264,7 +280,7 @@ static orw_status read_lists(hid_t file, const char *path, stored_rows *s) {
             return orw_error(ORW_ERR_INPUT, "%s: expected at most %d lists, with plain names", path, MOST_LISTS);
         const int e = s->sheet.extras++;
         s->names[e] = strcpy(s->name[e], name);
-        ORW_CALL(read_column(file, path, name, s->sheet.count, &s->list[e]));
+        ORW_CALL(read_scores(file, path, name, s->sheet.count, &s->list[e]));
     }
     return read_column(file, path, ORW_SAMPLES_CLASS, s->sheet.count, &s->classes);
 }
@@ -287,7 +303,7 @@ static orw_status read_rows(hid_t file, const char *path, stored_rows *s) {
     ORW_CALL(orw_h5_read(file, "rows", H5T_NATIVE_FLOAT, s->x));
     ORW_CALL(read_lists(file, path, s));
     s->sheet = (orw_sheet){
-        s->columns, s->sheet.count, s->x, s->classes, s->sheet.extras, s->names, (const float *const *)s->list};
+        s->columns, s->sheet.count, s->x, s->classes, s->sheet.extras, s->names, (const double *const *)s->list};
     return ORW_OK;
 }
 

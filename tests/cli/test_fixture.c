@@ -124,7 +124,7 @@ static orw_status write_samples(const orw_comm *comm, const char *directory) {
     static const float x[4] = {-1, -0.5f, 0.5f, 1}, reward[4] = {2, -1, 0.5f, 0}, weight[4] = {1, 1, 1, 1},
                        class[4] = {0, 1, 0, 1};
     static const orw_samples_list lists[] = {
-        {"reward", reward}, {"weight", weight}, {ORW_SAMPLES_CLASS, class}, {NULL, NULL}};
+        {"reward", .numbers = reward}, {"weight", .numbers = weight}, {ORW_SAMPLES_CLASS, .numbers = class}, {0}};
     static const orw_plan plan = {.batch = 4, .shards = 1, .per_shard = 4, .first = 0, .last = 1};
     char path[4096];
     orw_dictionary *about = NULL;

@@ -160,8 +160,9 @@ static void test_writing(void) {
     size_t length;
     if (!ok(open_text(text, "data.class=k", &set) == ORW_OK && set->classes == 2, "a column of classes")) return;
     const orw_tabular *t = orw_tabular_of(set);
-    const float classes[] = {set->labels[0], set->labels[1]}, reward[] = {0.5f, NAN};
-    orw_sheet sheet = {t->columns, 2, t->rows, classes, 1, (const char *[]){"reward"}, (const float *[]){reward}};
+    const float classes[] = {set->labels[0], set->labels[1]};
+    const double reward[] = {0.5, NAN};
+    orw_sheet sheet = {t->columns, 2, t->rows, classes, 1, (const char *[]){"reward"}, (const double *[]){reward}};
     FILE *out = open_memstream(&printed, &length);
     orw_sheet_print(&sheet, ',', '.', out);
     fclose(out);

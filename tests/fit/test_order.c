@@ -40,7 +40,7 @@ static void test_order(void) {
 static void weighs(const char *name, const char *setting, int groups, const float expected[SAMPLES]) {
     static const orw_option *const tables[] = {orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) NULL};
     static const orw_plan plan = {.batch = SAMPLES, .shards = 1, .per_shard = SAMPLES, .first = 0, .last = 1};
-    static const float reward[SAMPLES] = {0, NAN, 1, NAN, INFINITY, 2, 0, 1};
+    static const double reward[SAMPLES] = {0, NAN, 1, NAN, INFINITY, 2, 0, 1};
     bool same = true;
     orw_config *config = NULL;
     orw_batch *batch = NULL;

@@ -7,7 +7,8 @@
 #include "orw/metric.h"
 
 enum { N = 64 };
-static float reward[N], weight[N];
+static double reward[N];
+static float weight[N];
 static uint8_t left_out[N];
 
 static double weigh(int groups) {

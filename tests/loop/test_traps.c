@@ -179,7 +179,7 @@ static orw_tensor *watching_loss(const orw_method *method, orw_terms *terms) {
 /* The weight is the reward, which is x1: a permutation of one against the other shows in every pair. */
 static orw_status weigh_by_reward(const orw_method *method, orw_batch *batch) {
     (void)method;
-    memcpy(batch->weight, batch->reward, (size_t)batch->plan.batch * sizeof(float));
+    for (int i = 0; i < batch->plan.batch; i++) batch->weight[i] = (float)batch->reward[i];
     return ORW_OK;
 }
 

@@ -38,7 +38,7 @@ static void test_advantages(void) {
     orw_batch *batch = NULL;
     orw_method method;
     if (!ok(orw_batch_create(&plan, 1, &batch) == ORW_OK && make("flow_grpo", NULL, 0, &method), "flow_grpo")) return;
-    const float reward[COUNT] = {1, 0.3f, 3, 0.3f, 5, 0.3f}; /* two prompts: 1 3 5 and three equal ones */
+    const double reward[COUNT] = {1, 0.3f, 3, 0.3f, 5, 0.3f}; /* two prompts: 1 3 5 and three equal ones */
     memcpy(batch->reward, reward, sizeof reward);
     const double deviation = sqrt(8.0 / 3), mean = 9.9 / 6;
     double all[COUNT], square = 0;

@@ -10,7 +10,7 @@ enum { COUNT = 12 };
 static const orw_plan plan = {.batch = COUNT, .shards = 3, .per_shard = 4, .first = 0, .last = 3};
 
 /* The weights that method `name` gives `reward` in `groups` groups. */
-static bool weigh(const char *name, const char *setting, int groups, const float reward[COUNT], float weight[COUNT]) {
+static bool weigh(const char *name, const char *setting, int groups, const double reward[COUNT], float weight[COUNT]) {
     orw_config *config = NULL;
     orw_batch *batch = NULL;
     orw_method method = {.name = name};
@@ -40,7 +40,7 @@ static bool equal(const float *found, const float *expected) {
 
 static void test_ranks(void) {
     /* groups of 3: samples 0 3 6 9, 1 4 7 10, 2 5 8 11 */
-    const float reward[COUNT] = {1, 50, 7, 2, 40, 7, 9, 60, 7, 3, 10, 7};
+    const double reward[COUNT] = {1, 50, 7, 2, 40, 7, 9, 60, 7, 3, 10, 7};
     float w[COUNT];
     ok(weigh("raft", NULL, 3, reward, w), "raft weighs");
     ok(equal(w, (float[COUNT]){0, 0, 4, 0, 0, 0, 4, 4, 0, 0, 0, 0}),
@@ -65,7 +65,8 @@ static void test_rounding(void) {
     } cases[] = {{"raft.keep=0.3", 1},   {"raft.keep=0.374", 1}, {"raft.keep=0.375", 2}, {"raft.keep=0.4", 2},
                  {"raft.keep=0.624", 2}, {"raft.keep=0.625", 3}, {"raft.keep=0.9", 4},   {"raft.keep=0.12", 1}};
     /* groups of 3: samples 0 3 6 9, 1 4 7 10, 2 5 8 11; the larger index is the better one */
-    float reward[COUNT], w[COUNT], expected[COUNT];
+    double reward[COUNT];
+    float w[COUNT], expected[COUNT];
     for (int i = 0; i < COUNT; i++) reward[i] = (float)i;
     for (size_t c = 0; c < sizeof cases / sizeof *cases; c++) {
         int kept = cases[c].kept;
@@ -77,9 +78,10 @@ static void test_rounding(void) {
 
 static void test_filter(void) {
     /* mean 3, standard deviation 3 */
-    const float reward[COUNT] = {0, 6, 0, 6, 0, 6, 0, 6, 0, 6, 0, 6},
-                same[COUNT] = {0.3f, 0.3f, 0.3f, 0.3f, 0.3f, 0.3f, 0.3f, 0.3f, 0.3f, 0.3f, 0.3f, 0.3f};
-    const float outlier[COUNT] = {0, 0, 0, 0, 0, 0, 0, 12, 0, 0, 0, 0}, none[COUNT] = {0};
+    const double reward[COUNT] = {0, 6, 0, 6, 0, 6, 0, 6, 0, 6, 0, 6},
+                 same[COUNT] = {0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1, 0.1};
+    const double outlier[COUNT] = {0, 0, 0, 0, 0, 0, 0, 12, 0, 0, 0, 0};
+    const float none[COUNT] = {0};
     float w[COUNT];
     ok(weigh("reft", NULL, 3, reward, w) && equal(w, (float[COUNT]){0, 2, 0, 2, 0, 2, 0, 2, 0, 2, 0, 2}),
        "reft chooses the samples above the mean; they share the batch's weight");
@@ -92,7 +94,7 @@ static void test_filter(void) {
 }
 
 static void test_control(void) {
-    const float reward[COUNT] = {-5, 3, 1000, 2, 8, 1, 0, 0, 0, -1e30f, 4, 1};
+    const double reward[COUNT] = {-5, 3, 1000, 2, 8, 1, 0, 0, 0, -1e30f, 4, 1};
     float w[COUNT];
     ok(weigh("control", "weight.tau=50", 4, reward, w) && equal(w, (float[COUNT]){1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 1}),
        "the control weighs all samples alike, whatever their reward");

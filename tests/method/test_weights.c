@@ -16,7 +16,7 @@ static void test_exponential(orw_config *config) {
     orw_batch *batch = NULL;
     orw_method method;
     if (!ok(orw_batch_create(&plan, 3, &batch) == ORW_OK, "a batch can be made")) return;
-    const float reward[4] = {0, 1, -2, 0.5f};
+    const double reward[4] = {0, 1, -2, 0.5f};
     memcpy(batch->reward, reward, sizeof reward);
     ok(orw_config_set(config, "weight.tau=3") == ORW_OK && orw_method_make("orw", 0.3, config, &method) == ORW_OK,
        "orw can be made by name");
@@ -79,7 +79,7 @@ static void test_left_out(orw_config *config) {
                 orw_method_make("tilt", 0, config, &method) == ORW_OK,
             "a batch with log-ratios"))
         return;
-    memcpy(batch->reward, ((float[]){0, 1, 0, 0.5f}), 4 * sizeof(float));
+    memcpy(batch->reward, ((double[]){0, 1, 0, 0.5}), 4 * sizeof(double));
     memcpy(batch->log_ratio, ((float[]){0, 0.5f, -1000, 0}), 4 * sizeof(float));
     batch->left_out[2] = 1;
     batch->left_out_count = 1;
@@ -98,7 +98,7 @@ static void test_advantage(orw_config *config) {
     if (!ok(orw_batch_create(&plan, 1, &batch) == ORW_OK && orw_config_set(config, "weight.normalise=none") == ORW_OK,
             "a batch of eight"))
         return;
-    const float reward[8] = {1, 10, 3, 10, 5, 10, 7, 30};
+    const double reward[8] = {1, 10, 3, 10, 5, 10, 7, 30};
     const float *A = batch->weight;
     memcpy(batch->reward, reward, sizeof reward);
     bool good =
@@ -106,9 +106,15 @@ static void test_advantage(orw_config *config) {
     ok(good && method.weigh(&method, batch) == ORW_OK && near(A[0], -8.5 / sqrt(70.25)) &&
            near(A[7], 20.5 / sqrt(70.25)),
        "without prompts the advantage is standardised over the batch");
-    const float nearly[8] = {1, 0.99999994f, 1, 1, 1, 1, 1, 1};
+    const double nearly[8] = {1, 0.99999994f, 1, 1, 1, 1, 1, 1};
     memcpy(batch->reward, nearly, sizeof nearly);
     ok(method.weigh(&method, batch) == ORW_OK && A[0] == 0 && A[1] == 0, "the last digit of a float is no advantage");
+    static const double shapes[][2] = {{-40000, 1e-5}, {1e7, 0x1p-3 + 1e-9}, {0, 1e-200}, {0, 1e200}};
+    for (size_t s = 0; s < sizeof shapes / sizeof *shapes; s++) {
+        for (int i = 0; i < 8; i++) batch->reward[i] = shapes[s][0] + shapes[s][1] * reward[i];
+        ok(method.weigh(&method, batch) == ORW_OK && fabs(A[7] - 20.5 / sqrt(70.25)) < 1e-5,
+           "an offset of %g and a scale of %g change no advantage", shapes[s][0], shapes[s][1]);
+    }
     memcpy(batch->reward, reward, sizeof reward);
     batch->groups = 2;
     ok(method.weigh(&method, batch) == ORW_OK && near(A[0], -3 / sqrt(5)) && near(A[6], 3 / sqrt(5)) &&
@@ -132,7 +138,7 @@ static void test_advantage(orw_config *config) {
            orw_config_set(config, "dgpo.group=2") == ORW_OK && orw_method_make("dgpo", 0, config, &method) == ORW_OK;
     /* groups 0 2, 1 3 of the first shard, 4 6, 5 7 of the second */
     ok(good && method.weigh(&method, batch) == ORW_OK &&
-           memcmp(A, ((float[]){-1, 0, 1, 0, -1, -1, 1, 1}), sizeof reward) == 0,
+           memcmp(A, ((float[]){-1, 0, 1, 0, -1, -1, 1, 1}), 8 * sizeof *A) == 0,
        "dgpo standardises over each group; equal rewards have no advantage");
     ok(orw_method_fits(&method, &plan, 2) == ORW_OK && orw_method_fits(&method, &plan, 3) == ORW_ERR_INPUT &&
            strstr(orw_error_text(), "8 / 2 = 4, expected a multiple of 6") && strstr(orw_error_text(), "dgpo.group"),
@@ -142,12 +148,12 @@ static void test_advantage(orw_config *config) {
            orw_method_fits(&method, &plan, 1) == ORW_ERR_INPUT,
        "and so is one that is smaller than a group");
     orw_method_clear(&method);
-    const float pairs[8] = {1, 4, 3, 4, 3, 9, 3, 2};
+    const double pairs[8] = {1, 4, 3, 4, 3, 9, 3, 2};
     memcpy(batch->reward, pairs, sizeof pairs);
     batch->groups = 1;
     good = orw_config_set(config, "dpo.group=4") == ORW_OK && orw_method_make("dpo", 0, config, &method) == ORW_OK;
     ok(good && method.weigh(&method, batch) == ORW_OK &&
-           memcmp(A, ((float[]){-2, 2, 0, 0, 0, 2, 0, -2}), sizeof pairs) == 0,
+           memcmp(A, ((float[]){-2, 2, 0, 0, 0, 2, 0, -2}), 8 * sizeof *A) == 0,
        "dpo pairs the best of a group with its worst, the first of equal ones");
     orw_method_clear(&method);
     orw_batch_destroy(&batch);

@@ -14,7 +14,7 @@ static bool near(double found, double expected) {
 }
 
 static void test_summary(void) {
-    const float x[] = {4, 1, 3, 2, 5};
+    const double x[] = {4, 1, 3, 2, 5};
     orw_summary s;
     ok(orw_summarise(x, 5, &s), "a batch is summarised");
     ok(near(s.mean, 3) && near(s.sd, sqrt(2.5)), "mean 3, unbiased deviation sqrt(5/2)");
@@ -40,10 +40,10 @@ static void test_effective_sample_size(void) {
  */
 static void test_tilt(void) {
     enum { ITEMS = 20001 };
-    static float x[ITEMS];
+    static double x[ITEMS];
     static double weight[ITEMS];
     double lambda = 0, sum = 0, mean = 0, squares = 0;
-    for (int i = 0; i < ITEMS; i++) x[i] = (float)gsl_cdf_ugaussian_Pinv((i + 0.5) / ITEMS);
+    for (int i = 0; i < ITEMS; i++) x[i] = gsl_cdf_ugaussian_Pinv((i + 0.5) / ITEMS);
     ok(orw_tilt(x, ITEMS, 0.7, weight, &lambda) && fabs(lambda - 0.7) < 1e-3,
        "a normal law whose mean is 0.7 is tilted by %g", lambda);
     for (int i = 0; i < ITEMS; i++) sum += weight[i], mean += weight[i] * x[i];
@@ -51,7 +51,7 @@ static void test_tilt(void) {
     ok(near(sum, 1) && near(mean, 0.7) && fabs(squares - 1) < 1e-2,
        "weights of sum 1 and that mean; the variance stays: %g", squares);
 
-    const float few[] = {-1000, NAN, -1001, -1001};
+    const double few[] = {-1000, NAN, -1001, -1001};
     ok(orw_tilt(few, 4, -1000.5, weight, &lambda) && near(lambda, log(2)) && near(weight[0], 0.5) && weight[1] == 0,
        "rewards far from 0; one that is none weighs nothing");
     ok(orw_tilt(few, 4, -1000.001, weight, &lambda) && fabs(weight[0] - 0.999) < 1e-9, "near the best one");
@@ -64,7 +64,7 @@ static void test_tilt(void) {
 }
 
 static void test_tilt_of_equals(void) {
-    const float same[] = {2, 2, NAN};
+    const double same[] = {2, 2, NAN};
     double weight[3], lambda = 7;
     ok(orw_tilt(same, 3, 2, weight, &lambda) && lambda == 0 && near(weight[0], 0.5) && weight[2] == 0,
        "rewards that are all alike need no tilt");

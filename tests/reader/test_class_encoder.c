@@ -32,7 +32,8 @@ static orw_dataset *pictures(uint64_t seed) {
 static double ranked(const orw_reward *reward, orw_tape *tape, const orw_dataset *data) {
     int above = 0;
     for (int i = 0; i < data->count; i++) {
-        float x[2 * D], score[2];
+        float x[2 * D];
+        double score[2];
         int tokens[2 * ORW_CLASS_TOKENS];
         for (int k = 0; k < 2; k++) {
             orw_dataset_image(data, i, false, x + k * D);
@@ -40,7 +41,7 @@ static double ranked(const orw_reward *reward, orw_tape *tape, const orw_dataset
         }
         if (orw_reward_score(reward, tape, &(orw_scored){.count = 2, .x = x, .conditions = tokens}, score) != ORW_OK)
             return NAN;
-        if (fabsf(score[0]) > 1.0001f || fabsf(score[1]) > 1.0001f) return NAN;
+        if (fabs(score[0]) > 1.0001f || fabs(score[1]) > 1.0001f) return NAN;
         above += score[0] > score[1];
     }
     return (double)above / data->count;
@@ -100,7 +101,8 @@ static void test_denials(fixture *self, orw_tape *tape, const orw_dataset *train
     int affirmed = 0, denied = 0;
     double worst = 0;
     for (int i = 0; i < test->count; i++) {
-        float x[2 * D], score[2], alone;
+        float x[2 * D];
+        double score[2], alone;
         int tokens[2 * ORW_CLASS_TOKENS];
         for (int k = 0; k < 2; k++) {
             orw_dataset_image(test, i, false, x + k * D);

@@ -137,7 +137,8 @@ static double ranked(const orw_reward *reward, orw_tape *tape) {
     const orw_scene_data made = scenes();
     int above = 0;
     for (uint32_t i = 0; i < COUNT; i++) {
-        float x[2 * D], score[2];
+        float x[2 * D];
+        double score[2];
         int tokens[2 * ORW_CAPTION_TOKENS];
         orw_scene scene;
         orw_stream stream = orw_stream_open(1, ORW_PURPOSE_TEST, 3, i);

@@ -81,7 +81,8 @@ static void test_detection(orw_tape *tape) {
     static const int most_probable[3] = {ORW_HORIZONTAL, 2, 1}; /* object 2 left of object 1, by the head's bias */
     static const float expected[COUNT] = {1, 1, 0, 0, 0, 0}, expected_objects[COUNT] = {1, 1, 1, 1, 0, 0};
     const int outputs = orw_detector_outputs(NOUNS), at[3] = {0, ORW_AXES, ORW_AXES + NOUNS + 1};
-    float *values = NULL, score[COUNT], right[COUNT], objects[COUNT];
+    float *values = NULL, right[COUNT], objects[COUNT];
+    double score[COUNT];
     orw_reward *reward = NULL;
     orw_network *network = network_of("detector", "outputs", outputs, &values);
     if (!ok(network && opens("detection", network, values, &reward), "a reward by a detector")) return;
@@ -165,7 +166,8 @@ static void copy_by_name(const orw_network *from, const float *from_values, cons
 }
 
 static void test_captioned(orw_tape *tape) {
-    float *dual_values = NULL, *values = NULL, score[COUNT];
+    float *dual_values = NULL, *values = NULL;
+    double score[COUNT];
     double cosine[COUNT], off, worst = 0, fit = 0, middle = 0;
     orw_reward *alignment = NULL, *preference = NULL;
     orw_network *dual = network_of("dual_encoder", "vocabulary", orw_vocabulary_size(NOUNS), &dual_values);

@@ -14,7 +14,7 @@ int main(void) {
     const float at[] = {-1, 0, 1, 0, 0, 2}, rewards[] = {0.5f, -2, 7};
     const float x[] = {-0.9f, 0.1f, 3, -1, 0.1f, 1.4f, 0, 0};
     const double a[] = {2, -1};
-    float found[4];
+    double found[4];
     orw_reward *reward = NULL;
     const orw_reward mute = {.name = "mute", .score = refuse};
     ok(orw_reward_score(&mute, NULL, &(orw_scored){.count = 4, .x = x}, found) == ORW_ERR_INPUT &&
@@ -29,7 +29,7 @@ int main(void) {
 
     ok(orw_reward_quadratic(2, a, 0, &reward) == ORW_OK, "a linear reward is made");
     orw_reward_score(reward, NULL, &(orw_scored){.count = 4, .x = x}, found);
-    ok(fabsf(found[0] + 1.9f) < 1e-6f && found[1] == 7 && found[3] == 0, "<a, x>: %g %g", (double)found[0],
+    ok(fabs(found[0] + 1.9f) < 1e-6f && found[1] == 7 && found[3] == 0, "<a, x>: %g %g", (double)found[0],
        (double)found[1]);
     orw_reward_destroy(&reward);
     ok(orw_reward_quadratic(2, a, 4, &reward) == ORW_OK, "a quadratic one");

@@ -18,7 +18,8 @@ static orw_network *classifier(float **values) {
 }
 
 int main(void) {
-    float *values = NULL, x[COUNT * H * W], p[COUNT * CLASSES], r[COUNT], alone;
+    float *values = NULL, x[COUNT * H * W], p[COUNT * CLASSES];
+    double r[COUNT], alone;
     orw_network *network = classifier(&values);
     orw_tape *tape = NULL;
     orw_reward *reward = NULL;
@@ -40,7 +41,7 @@ int main(void) {
         ok(fabs(even - r[i]) < 1e-6 && r[i] > 0 && r[i] < 1, "sample %d: reward %.4f is the even part", i,
            (double)r[i]);
         ok(orw_reward_score(reward, tape, &(orw_scored){.count = 1, .x = x + i * H * W}, &alone) == ORW_OK &&
-               fabsf(alone - r[i]) < 1e-5f,
+               fabs(alone - r[i]) < 1e-5f,
            "sample %d: the same alone as in a batch", i);
     }
     orw_reward_destroy(&reward);

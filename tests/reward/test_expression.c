@@ -118,7 +118,7 @@ static const float x[COUNT * D] = {1, 1, 1, 1, -1, -1, 0, 0, NAN, 0, 0, 0};
 
 static void test_sum(void) {
     orw_rewards one, sum;
-    float each[COUNT * 2], found[COUNT];
+    double each[COUNT * 2], found[COUNT];
     char identity[ORW_REWARDS_IDENTITY];
     const orw_scored samples = {.count = COUNT, .x = x};
     ok(orw_rewards_parse("reward", "brightness", &host, &one) == ORW_OK && !orw_rewards_is_sum(&one), "one reward");

@@ -87,7 +87,7 @@ static void test_reward(int channels) {
     static float x[count * most];
     uint8_t pixels[most];
     size_t D = (size_t)side * side * (size_t)channels;
-    float score[count], other[count];
+    double score[count], other[count];
     orw_reward *reward = NULL;
     memset(x, 0, sizeof x);
     fill(pixels, D);
@@ -109,7 +109,8 @@ static void test_reward(int channels) {
 }
 
 static void test_configured(void) {
-    float x[3] = {0.5f, -0.5f, 0}, score = 0;
+    float x[3] = {0.5f, -0.5f, 0};
+    double score = 0;
     uint8_t pixels[3];
     for (int c = 0; c < 3; c++) pixels[c] = orw_pixel(x[c]);
     orw_reward *reward = NULL;

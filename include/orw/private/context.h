@@ -25,7 +25,9 @@ typedef struct orw_trial {
 /* Samples with a score each. It owns both arrays. */
 typedef struct orw_score_list {
     int count;
-    float *samples, *scores;
+    float *samples;
+    double *scores;
+    uint64_t digest; /* of both, where they came with the data */
 } orw_score_list;
 
 static inline void orw_score_list_clear(orw_score_list *list) {

@@ -21,9 +21,9 @@ void orw_score_cache_discard(orw_score_cache *cache);          /* removes this p
 uint64_t orw_score_cache_key(const orw_score_cache *cache, const orw_reward *reward, const char *argument);
 uint64_t orw_score_cache_part_key(const orw_score_cache *cache, const orw_rewards *rewards, int part);
 /* A score that was obtained elsewhere. It is kept in memory only. */
-orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, float score);
+orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, double score);
 /* As orw_reward_score, without conditions. The reward gets the unknown samples, one at a time. */
 orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw_reward *reward, orw_tape *tape,
-                                 const orw_scored *samples, float *scores);
+                                 const orw_scored *samples, double *scores);
 
 #endif

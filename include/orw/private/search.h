@@ -45,7 +45,7 @@ int orw_search_rounds_left(const orw_search *search, int64_t rounds); /* after s
  * them from now on, and they are proposed again until they are observed. */
 orw_status orw_search_propose(orw_search *search, int round, const float *draws, float *designs, int *count);
 /* rewards[count] of the proposal. One that is not finite is a failure. */
-orw_status orw_search_observe(orw_search *search, int round, int count, const float *rewards);
+orw_status orw_search_observe(orw_search *search, int round, int count, const double *rewards);
 /* After so many rounds: an error if the reward seems to have stopped working. */
 orw_status orw_search_check_reward(orw_search *search, int64_t rounds);
 

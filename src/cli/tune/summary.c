@@ -1,6 +1,6 @@
 /* summary.c - the last lines of `orw tune`. They compare the evaluations of the base model and the policy. */
-#include <gsl/gsl_sort_float.h>
-#include <gsl/gsl_statistics_float.h>
+#include <gsl/gsl_sort_double.h>
+#include <gsl/gsl_statistics_double.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,7 +10,7 @@
 
 /* The finite rewards of a samples file, in ascending order. */
 typedef struct rewards {
-    float *values;
+    double *values;
     size_t count;
 } rewards;
 
@@ -23,15 +23,15 @@ static orw_status read_rewards(const char *path, rewards *into) {
     ORW_LOCAL(orw_samples_free) orw_samples images = {0};
     ORW_CALL(orw_samples_read_rows(path, &sheet));
     if (!sheet) ORW_CALL(orw_samples_read(path, &images));
-    const float *values = images.reward;
+    const double *values = images.reward;
     for (int i = 0; sheet && i < sheet->extras; i++)
         if (strcmp(sheet->extra_names[i], "reward") == 0) values = sheet->extra[i];
     const int count = sheet ? sheet->count : images.count;
-    into->values = calloc((size_t)count + 1, sizeof(float));
+    into->values = calloc((size_t)count + 1, sizeof(double));
     if (!into->values) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     for (int i = 0; values && i < count; i++)
         if (isfinite(values[i])) into->values[into->count++] = values[i];
-    gsl_sort_float(into->values, 1, into->count);
+    gsl_sort(into->values, 1, into->count);
     return ORW_OK;
 }
 
@@ -54,12 +54,11 @@ static bool beats_chance(const rewards *before, const rewards *after) {
 }
 
 static double standard_error(const rewards *of) {
-    return gsl_stats_float_sd(of->values, 1, of->count) / sqrt((double)of->count);
+    return gsl_stats_sd(of->values, 1, of->count) / sqrt((double)of->count);
 }
 
 static void print_change(FILE *to, const char *name, double before, double after) {
-    int digits = 4;
-    while (digits < 8 && before != after && fabs(after - before) < fabs(before) * pow(10, 2 - digits)) digits++;
+    const int digits = orw_digits_to_show(before, after - before, 4);
     fprintf(to, "%-15s%.*g before, %.*g after\n", name, digits, before + 0.0, digits, after + 0.0); /* + 0.0: no -0 */
 }
 
@@ -69,13 +68,13 @@ static void print_rewards(FILE *to, const rewards *before, const rewards *after,
         fprintf(to, "%-15s%zu samples got a score before, %zu after\n", "reward", m, n);
         return;
     }
-    print_change(to, "mean reward", sign * gsl_stats_float_mean(before->values, 1, m),
-                 sign * gsl_stats_float_mean(after->values, 1, n));
+    print_change(to, "mean reward", sign * gsl_stats_mean(before->values, 1, m),
+                 sign * gsl_stats_mean(after->values, 1, n));
     if (m > 1 && n > 1 && !table)
         fprintf(to, "%-15sstandard errors %.2g and %.2g, from %zu and %zu samples\n", "", standard_error(before),
                 standard_error(after), m, n);
-    print_change(to, "median reward", sign * gsl_stats_float_median_from_sorted_data(before->values, 1, m),
-                 sign * gsl_stats_float_median_from_sorted_data(after->values, 1, n));
+    print_change(to, "median reward", sign * gsl_stats_median_from_sorted_data(before->values, 1, m),
+                 sign * gsl_stats_median_from_sorted_data(after->values, 1, n));
     if (table) return; /* a search chooses its designs, so they are no random samples */
     fprintf(to, "%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n",
             "win rate", 100 * win_rate(before, after), n);
@@ -100,7 +99,7 @@ static void print_quality(FILE *to, const char *lines) {
         fprintf(to, "%-15s%.*s\n", name, (int)strcspn(lines, "\n"), lines);
 }
 
-static orw_status print_calls(FILE *to, const tune_settings *settings, const tune_run *run) {
+static orw_status print_calls(FILE *to, const tune_settings *settings, const tune_run *run, double spread) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     ORW_CALL(orw_dictionary_create(&about));
     if (settings->table) ORW_CALL(orw_cli_provenance(ORW_FORMAT("%s/policy.h5", run->folder), about));
@@ -109,9 +108,12 @@ static orw_status print_calls(FILE *to, const tune_settings *settings, const tun
     const char *evaluated_on = orw_dictionary_get(about, "evaluated_on");
     const long counted = orw_calls_counted(run->folder);
     if (evaluated_on) fprintf(to, "%-15sthese compare %s\n", "", evaluated_on);
-    if (best)
-        fprintf(to, "%-15s%.7g%s\n", "best design", atof(best),
-                in_table ? ORW_FORMAT("; the table's own best has %.7g", atof(in_table)) : "");
+    if (best) {
+        const double gain = in_table ? fabs(atof(best) - atof(in_table)) : 0;
+        const int digits = orw_digits_to_show(atof(best), gain > 0 ? fmin(gain, spread) : spread, 7);
+        fprintf(to, "%-15s%.*g%s\n", "best design", digits, atof(best),
+                in_table ? ORW_FORMAT("; the table's own best has %.*g", digits, atof(in_table)) : "");
+    }
     if (calls)
         fprintf(to, "%-15s%s\n", "reward calls", calls);
     else if (counted && orw_dictionary_get(settings->keys, "finetune.call_limit"))
@@ -133,8 +135,9 @@ static orw_status print_control(FILE *to, const tune_settings *settings, const t
         fprintf(to, "%-15s%zu samples got a score, on a budget of its own\n", "control", control.count);
         return ORW_OK;
     }
-    fprintf(to, "%-15smean reward %.4g after training %s, on a budget of its own\n", "control",
-            sign * gsl_stats_float_mean(control.values, 1, control.count) + 0.0,
+    const double mean = gsl_stats_mean(control.values, 1, control.count);
+    fprintf(to, "%-15smean reward %.*g after training %s, on a budget of its own\n", "control",
+            orw_digits_to_show(mean, gsl_stats_mean(tuned->values, 1, tuned->count) - mean, 4), sign * mean + 0.0,
             random ? "on a random reward" : "without the reward");
     if (settings->table) return ORW_OK;
     fprintf(to, "%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "",
@@ -152,7 +155,7 @@ static orw_status print_comparison(FILE *to, const tune_request *request, const 
     print_rewards(to, &before, &after, sign, settings->table);
     if (!settings->table) ORW_CALL(print_diversity(to, "diversity", "the", run->folder));
     print_quality(to, run->quality);
-    ORW_CALL(print_calls(to, settings, run));
+    ORW_CALL(print_calls(to, settings, run, standard_error(&before)));
     return *run->control ? print_control(to, settings, run, &after, sign) : ORW_OK;
 }
 

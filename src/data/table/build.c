@@ -193,7 +193,7 @@ orw_status orw_draft_add_row(orw_table_draft *draft) {
         float *rows = reallocarray(table->rows, (size_t)draft->capacity, row);
         if (!rows) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d rows", draft->path, draft->capacity);
         table->rows = rows;
-        float *scores = reallocarray(draft->scores, (size_t)draft->capacity, sizeof *scores);
+        double *scores = reallocarray(draft->scores, (size_t)draft->capacity, sizeof *scores);
         if (!scores) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for %d rows", draft->path, draft->capacity);
         draft->scores = scores;
     }
@@ -202,9 +202,9 @@ orw_status orw_draft_add_row(orw_table_draft *draft) {
 }
 
 bool orw_draft_put(orw_table_draft *draft, int row, int place, double value) {
-    if (!(fabs(value) <= FLT_MAX)) return false;
+    if (!(fabs(value) <= (place == ORW_SCORE ? DBL_MAX : FLT_MAX))) return false;
     if (place == ORW_SCORE) {
-        draft->scores[row] = (float)value;
+        draft->scores[row] = value;
         return true;
     }
     draft->table->rows[(size_t)row * (size_t)draft->table->set.channels + (size_t)place] = (float)value + 0.0f; /* -0 */

@@ -164,7 +164,7 @@ typedef struct orw_table_draft {
     json_t *totals;           /* as totals.h describes them; NULL: none */
     json_t *guesses;          /* collects the warnings of guesses; NULL: they are printed at once */
     const char *score_column; /* NULL: none */
-    float *scores;            /* [rows]; NaN: a row has none */
+    double *scores;           /* [rows]; NaN: a row has none */
 } orw_table_draft;
 void orw_draft_clear(orw_table_draft *draft);
 /* The file's columns, of which the keys choose. `names` NULL: x0, x1, ..; `filled` (may be NULL) then says which

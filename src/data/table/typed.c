@@ -81,7 +81,7 @@ static void round_integers(orw_table_draft *draft, float *x) {
 /* ---------------------------------------------------------------- constraints ----------------------------------- */
 
 /* The rows that meet a constraint show which values of the other columns go with it, if there are enough of them. */
-static void select_rows(orw_tabular *table, float *scores, int c, const orw_column_type *type) {
+static void select_rows(orw_tabular *table, double *scores, int c, const orw_column_type *type) {
     enum { ENOUGH = 50 };
     int allowed = 0, kept = 0;
     for (int i = 0; i < table->set.count; i++) allowed += orw_column_allows(type, *cell_at(table, i, c));

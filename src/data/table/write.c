@@ -84,7 +84,7 @@ void orw_sheet_print(const orw_sheet *sheet, char separator, char decimal, FILE 
         if (sheet->classes) print_class(columns, sheet->classes[i], separator, out);
         for (int e = 0; e < sheet->extras; e++) {
             fputc(separator, out);
-            print_number((double)sheet->extra[e][i], decimal, out);
+            print_number(sheet->extra[e][i], decimal, out);
         }
         fputc('\n', out);
     }
