@@ -184,6 +184,7 @@ check_arguments() {
         '') die "--out: found '', expected a folder" ;;
         *[[:cntrl:]]*) die "--out: found a line break or another control character in it, expected a name without" ;;
         /*) ;;
+        \~ | \~/*) out=$HOME${out#\~} ;; # a shell leaves it in --out=~/DIR
         *) out=$called_from/$out ;;
     esac
     out=$(realpath -m "$out") # the folder itself: find does not follow a link to it

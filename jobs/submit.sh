@@ -126,6 +126,7 @@ parse_arguments() {
         '') die "--out: found '', expected a folder" ;;
         *[[:cntrl:]]*) die "--out: found a line break or another control character in it, expected a name without" ;;
         /*) ;;
+        \~ | \~/*) out=$HOME${out#\~} ;; # a shell leaves it in --out=~/DIR
         *) out=$called_from/$out ;;
     esac
     refuse_installation "$out"
@@ -272,7 +273,9 @@ submit() {
         job="<$name>"
     else
         job=$("${words[@]}" 2> "$scratch/error") || die "$name: $(sed 's/^sbatch: error: //' "$scratch/error" | tail -n 1)"
-        job=${job%%;*}
+        # Some sites print a greeting or their checks around the line JOB[;CLUSTER].
+        job=$(sed -nE 's/^([0-9]+)(;[^[:space:]]*)?[[:space:]]*$/\1/p' <<< "$job" | tail -n 1)
+        [ -n "$job" ] || die "$name: sbatch has printed no job's number; expected one, as with --parsable: see squeue --me"
         submitted+=("$job")
         printf '%s\t%s\t%s\t%s\n' "$(date -u +%Y-%m-%dT%H:%M:%SZ)" "$job" "$name" "$after" >> "$out/jobs/submitted.tsv"
     fi

@@ -6,8 +6,8 @@
 extern "C" {
 #endif
 
-/* The path with the home folder for a leading "~/", valid until the process ends. Any other is returned as it is, as is
- * one that exists under a folder called "~". */
+/* The path with the home folder for "~" or a leading "~/", valid until the process ends. Any other is returned as it
+ * is, as is one that exists under a folder called "~". */
 const char *orw_home_expand(const char *path);
 
 #ifdef __cplusplus

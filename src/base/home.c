@@ -17,7 +17,7 @@ static const char *home_folder(void) {
 
 const char *orw_home_expand(const char *path) {
     static orw_dictionary *expanded; /* asked again, a path is the same */
-    if (strncmp(path, "~/", 2) != 0) return path;
+    if (strncmp(path, "~/", 2) != 0 && strcmp(path, "~") != 0) return path;
     if (orw_dictionary_get(expanded, path)) return orw_dictionary_get(expanded, path);
     const char *home = home_folder();
     if (!home || access(path, F_OK) == 0 || (!expanded && orw_dictionary_create(&expanded) != ORW_OK)) return path;

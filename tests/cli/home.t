@@ -21,6 +21,8 @@ fails "$HOME/none" "a command that is a script" "$orw" report '~/none'
 printf '%s\n' 'data.set = none' 'base.init = ~/data/models/tiny' '[run.a]' 'method = orw' > "$HOME/my.conf"
 works "$orw" run '~/my.conf' '--out=~/results' --stage base
 exists "$HOME/results/finetune/base/model.h5" "the results are there"
+works "$orw" run '~/my.conf' '--out=~' --stage base
+exists "$HOME/finetune/base/model.h5" "also of a tilde alone"
 like "$("$orw" run '~/my.conf' --print-config)" '^init = ~/data/models/tiny$' "the configuration keeps its words"
 is "$(echo ./*~*)" './*~*' "no folder ~ is made"
 mkdir './~' && mv "$HOME/all.npy" './~'

@@ -33,7 +33,7 @@ echo $id > "$here/last"
 env > "$here/inherited"
 echo "$*" >> "$here/calls"
 for task in $(seq ${tasks:-1}); do echo "$id|${tasks:+$task}|$comment" >> "$here/queue"; done
-echo $id
+printf '\nWelcome to cluster 2\nquota: 12 of 100 GB\n%s;two\nBye\n' $id
 END
 cat > fake/squeue << 'END'
 #!/bin/sh
