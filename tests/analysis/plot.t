@@ -13,6 +13,17 @@ mkdir "it's here"
 one="it's here/seed1/run.h5" two="it's here/seed2/run.h5" three="it's here/seed3/run.h5"
 run plot column "$one" "$two" "it's here/seed4/run.h5" reward two.svg
 is "$status $(curves two.svg) $(grep -c 'seed[12]<' two.svg)" "0 2 2" "a curve for each run that has begun, under its name"
+odd='$(touch ran) `touch ran` "$x" é'
+mkdir "$odd"
+cp -R "it's here/seed1" "$odd"
+run plot column "$one" "$odd/seed1/run.h5" "$two" reward odd.svg
+is "$status $(curves odd.svg) $(grep -c -e "here/seed1<" -e 'x" é/seed1<' -e '>seed2<' odd.svg)" "0 3 3" "runs of one name are told apart by a folder"
+for script in band tradeoff; do
+    run plot $script "$odd/seed1/run.h5" $([ $script = tradeoff ] || echo reward)
+    unlike "$err" 'No such file\|not found' "$script.gp finds a run in a folder of any name"
+done
+plot column "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$odd/seed1/run.h5" reward many.svg
+is "$(curves many.svg) $(find . -name ran)" "9 " "and no part of that name is run"
 like "$(plot column "$one" reward)" '^ *4 [|+].*\*' "the terminal shows the values"
 like "$(plot column "$one" distance)" '0\.25' "a column of the evaluations is found too"
 plot column "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$two" reward many.svg
@@ -41,4 +52,10 @@ like "$(plot band live/finetune/runs/base/run.h5 $live evaluation/reward_mean 2>
 unlike "$(plot band $live $live 2>&1)" differ "and one over the same setting does not"
 kill -KILL $job
 wait $job 2> /dev/null
+for reward in brightness jpeg_size; do
+    orw run "$ORW_ROOT/experiments/finetune/smoke.conf" --out $reward --set pretrain.updates=2 --set pretrain.warmup=0 --set finetune.rounds=1 \
+        --set sweep.orw=0.3 --set sweep.seeds=1,2 --set reward=$reward > live.log 2>&1
+done
+unlike "$(plot band brightness/finetune/runs/orw-*/run.h5 2>&1)" differ "nor one over seeds"
+like "$(plot band brightness/finetune/runs/orw-*1/run.h5 jpeg_size/finetune/runs/orw-*1/run.h5 2>&1)" 'warning: .*differ' "but one over two rewards"
 done_testing
