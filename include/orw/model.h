@@ -70,7 +70,7 @@ orw_status orw_network_create(const orw_dictionary *description, orw_network **n
  *   (checked only) num_heads (1) num_head_channels (-1) num_heads_upsample (-1) use_new_attention_order
  *   use_scale_shift_norm resblock_updown class_cond (false) num_classes (0) groups (32) group_norm_eps (1e-5)
  *   time_embed_max_period (10000) fold (1; ours: side of the blocks of pixels that are channels of the first and
- *   last convolution); fixed: conv_resample true, dropout 0, time_scale 1
+ *   last convolution); dropout (never applied); fixed: conv_resample true, time_scale 1
  * - unet, unet2d with prompts: also text_width, text_length and text_encoder, which orw condition sets
  * - unet2d: those of diffusers' UNet2DModel and DDPMScheduler, with height and width for sample_size, num_classes
  *   for num_class_embeds; a flow has prediction_type flow_prediction and shift (1)

@@ -29,8 +29,8 @@ static const char usage[] =
     "  sd3_medium.safetensors       the same as Stability AI publishes it, in one file\n"
     "\n"
     "The network is built from the file's metadata: model = torchcfm.UNetModelWrapper, in_channels, height, width,\n"
-    "num_channels, num_res_blocks and whatever differs from TorchCFM's defaults (all keys: orw/model.h). "
-    "Tensors have\n"
+    "num_channels, num_res_blocks, num_heads or num_head_channels, with several heads use_new_attention_order,\n"
+    "and whatever else differs from TorchCFM's defaults (all keys: orw/model.h). Tensors have\n"
     "their state_dict names. Which weights these are, the last ones or their moving average (EMA), is\n"
     "decided where the file is made: TorchCFM's .pt holds both, net_model and ema_model, and samples come from the "
     "second.\n"
@@ -59,7 +59,7 @@ static const char usage[] =
     "\"model.safetensors\",\n"
     "      metadata={\"model\": \"torchcfm.UNetModelWrapper\", \"in_channels\": \"1\", \"height\": \"28\", \"width\": "
     "\"28\",\n"
-    "                \"num_channels\": \"32\", \"num_res_blocks\": \"1\"})\n";
+    "                \"num_channels\": \"32\", \"num_res_blocks\": \"1\", \"num_heads\": \"1\"})\n";
 
 typedef struct request {
     const char *path, *out, *config, *base, *prefix;
@@ -143,6 +143,26 @@ static orw_status set_encoder_aside(orw_safetensors *file, const orw_network *ne
     return ORW_OK;
 }
 
+/* A U-Net's tensors have the same shapes however its attention is divided into heads, so no default can be checked. */
+static orw_status require_heads(const char *path, const orw_dictionary *given, const orw_network *network) {
+    const orw_dictionary *built = orw_network_description(network);
+    int heads, width, upper;
+    if (strcmp(orw_network_kind(network), "unet") != 0) return ORW_OK;
+    ORW_CALL(orw_dictionary_int(built, "num_heads", 1, &heads));
+    ORW_CALL(orw_dictionary_int(built, "num_head_channels", -1, &width));
+    ORW_CALL(orw_dictionary_int(built, "num_heads_upsample", -1, &upper));
+    if (width < 0 && !orw_dictionary_get(given, "num_heads"))
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: num_heads: missing, and the weights cannot show it; expected it in the metadata "
+                         "(TorchCFM's default is 1), with num_head_channels and num_heads_upsample unless they are -1",
+                         path);
+    if ((width < 0 && heads == 1 && upper <= 1) || orw_dictionary_get(given, "use_new_attention_order")) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: use_new_attention_order: missing, and the weights cannot show it; with several heads, "
+                     "expected it in the metadata (TorchCFM's default is false)",
+                     path);
+}
+
 /* The network of a checkpoint, whose tensors get the network's names. */
 static orw_status build(const request *r, orw_safetensors *file, orw_network **network) {
     orw_dictionary *description = NULL;
@@ -159,6 +179,7 @@ static orw_status build(const request *r, orw_safetensors *file, orw_network **n
         ORW_TRY(status, describe_network(r->path, file, r->config, description, source), done);
     ORW_TRY(status, describe_use(r, description), done);
     ORW_TRY(status, orw_cli_named(orw_network_create(description, network), source), done);
+    ORW_TRY(status, require_heads(source, description, *network), done);
     ORW_TRY(status, orw_safetensors_unwrap(file, *network, r->prefix), done);
     status = set_encoder_aside(file, *network);
 done:

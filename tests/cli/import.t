@@ -108,6 +108,16 @@ changed '"groups":"4"' '"groups": 4 '
 reject bad.safetensors "bad.safetensors: __metadata__ key" "metadata that are no text"
 changed '"kind":"unet"' '"kine":"unet"'
 reject bad.safetensors "bad.safetensors: kind: missing" "metadata that name no network"
+changed '"num_heads":' '"about.a.b":'
+reject bad.safetensors "num_heads: missing" "a U-Net whose heads are not told"
+changed '"num_heads":"1"' '"num_heads":"2"'
+sed -i 's/"use_new_attention_order"/"about.w_attention_order"/' bad.safetensors
+reject bad.safetensors "use_new_attention_order: missing" "or, of several, their order"
+changed '"dropout":"0"' '"dropout":"1"'
+run "$orw" import bad.safetensors dropout.h5
+for model in flow dropout; do "$orw" sample $model.h5 $model.npy --count 2 --steps 2 > /dev/null 2>&1; done
+cmp -s flow.npy dropout.npy
+report $? "dropout is accepted, and stays off: $err"
 compose '{}' 0
 reject bad.safetensors "bad.safetensors: kind: missing; its metadata (0 keys) .* no config.json beside it; .orw import --help" "no metadata at all"
 "$orw" import --help | grep -q 'safetensors.torch.save_file('

@@ -57,7 +57,7 @@ static void check_refusals(void) {
                {"conv_resample=false", "conv_resample: false"},
                {"class_cond=true num_classes=0", "num_classes: 0"},
                {"class_cond=perhaps", "class_cond"},
-               {"dropout=0.1", "dropout: 0.1"},
+               {"dropout=1.5", "dropout: 1.5"},
                {"time_scale=1000", "time_scale: 1000"},
                {"group_norm_eps=0", "group_norm_eps"},
                {"lora_rank=4", "lora_rank: no key of a unet description"},

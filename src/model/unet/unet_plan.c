@@ -158,9 +158,7 @@ static orw_status read_fixed(orw_network *network, const orw_dictionary *given) 
         return orw_error(ORW_ERR_INPUT,
                          "conv_resample: false found, expected true: resampling without convolutions is not "
                          "offered (resblock_updown is)");
-    ORW_CALL(orw_describe_real(network, given, "dropout", 0, 0, 1, &dropout));
-    if (dropout != 0)
-        return orw_error(ORW_ERR_INPUT, "dropout: %g found, expected 0: there is no dropout here", dropout);
+    ORW_CALL(orw_describe_real(network, given, "dropout", 0, 0, 1, &dropout)); /* it is off, as after eval() */
     ORW_CALL(orw_describe_real(network, given, "time_scale", 1, -1e30, 1e30, &scale));
     if (scale != 1) return orw_error(ORW_ERR_INPUT, "time_scale: %g found, expected 1: t goes in as it is", scale);
     return ORW_OK;
