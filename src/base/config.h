@@ -4,7 +4,7 @@
 
 #include "orw/config_lines.h"
 
-enum { ORW_CONFIG_LINE = 4096 }; /* bytes of the longest line of a file, without comment and blanks around it */
+enum { ORW_CONFIG_LINE = 4096 }; /* bytes that hold a name and a value, unless its key declares a maximum */
 
 typedef struct setting {
     const orw_option *option;

@@ -93,11 +93,6 @@ static orw_status begin_section(ini_state *state, const char *text) {
 
 /* `text` is a line without its comment. */
 static orw_status check_line(const ini_state *state, const char *text) {
-    size_t length = 0;
-    for (const char *c = text; *c; c++) length += *c != '"'; /* printing doubles them */
-    if (length > ORW_CONFIG_LINE)
-        return refuse(state, "\"%.40s...\" has %zu bytes: expected a line of at most %d", text, strlen(text),
-                      ORW_CONFIG_LINE);
     if (!is_well_formed(text)) return refuse(state, "\"%.100s\": expected [section] or name = value", text);
     if (name_length(text) > LONGEST_NAME)
         return refuse(state, "\"%.40s...\": expected a name or [section] of at most %d bytes", text, LONGEST_NAME);

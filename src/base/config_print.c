@@ -73,10 +73,13 @@ static void print_ini(const setting *s, bool first, FILE *out) {
     const char *key = s->option->key;
     const size_t section = section_length(s);
     if (first) fprintf(out, "[%.*s]\n", (int)section, key);
-    char quoted[2 * ORW_CONFIG_LINE];
-    orw_config_quote(s->text, quoted, sizeof quoted);
-    fprintf(out, "%s =%s%s\n", key + section + (section > 0), *s->text ? " " : "",
-            orw_config_needs_quotes(s->text) ? quoted : s->text);
+    const char *quote = orw_config_needs_quotes(s->text) ? "\"" : "";
+    fprintf(out, "%s =%s%s", key + section + (section > 0), *s->text ? " " : "", quote);
+    for (const char *c = s->text; *c; c++) {
+        if (*c == '"') fputs(quote, out);
+        fputc(*c, out);
+    }
+    fprintf(out, "%s\n", quote);
 }
 
 /* As it was given, but for quotes around items of --set in which a file would see a comment. */

@@ -7,11 +7,16 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/local.h"
 #include "orw/textfile.h"
 
-/* A configuration must survive being printed and read again: a name has at most 48 bytes, a line of a file at most
- * ORW_CONFIG_LINE. */
-enum { longest_value = ORW_CONFIG_LINE - 96 };
+enum { longest_value = ORW_CONFIG_LINE - 96 }; /* the rest is for its name */
+
+/* A text may declare a larger maximum, in bytes. */
+static size_t longest_of(const orw_option *option) {
+    const bool declared = option->type == ORW_TEXT && option->maximum > longest_value && option->maximum < 1 << 20;
+    return declared ? (size_t)option->maximum : longest_value;
+}
 
 /* Integers plainly, not as 1e+06. */
 static void format_bound(const orw_option *option, double bound, char text[ORW_REAL_TEXT]) {
@@ -55,7 +60,7 @@ void orw_config_expectation(const orw_option *option, char *text, size_t capacit
         snprintf(text, capacity, "a finite real%s", range);
         break;
     case ORW_TEXT:
-        snprintf(text, capacity, "one line of text of at most %d bytes", longest_value);
+        snprintf(text, capacity, "one line of text of at most %zu bytes", longest_of(option));
         break;
     case ORW_CHOICE:
         snprintf(text, capacity, "one of %s", option->choices);
@@ -167,16 +172,14 @@ orw_status orw_config_parse(const orw_option *option, const char *origin, const 
     size_t length = strlen(value);
     while (length > 0 && isspace((unsigned char)value[length - 1])) length--;
 
-    char trimmed[longest_value + 1], text[longest_value + 1] = "";
-    bool good = length <= longest_value;
-    if (good) {
-        memcpy(trimmed, value, length);
-        trimmed[length] = '\0';
-        good = (orw_option_is_list(option) ? canonical_list : canonical_item)(option, trimmed, text, sizeof text);
-    }
+    const size_t longest = longest_of(option);
+    ORW_LOCAL(orw_free) char *trimmed = strndup(value, length), *text = malloc(longest + 1);
+    if (!trimmed || !text) return orw_error(ORW_ERR_SYSTEM, "%s: %s: no memory for the value", origin, option->key);
+    const bool good = length <= longest && (orw_option_is_list(option) ? canonical_list : canonical_item)(
+                                               option, trimmed, text, longest + 1);
     char expected[256];
     orw_config_expectation(option, expected, sizeof expected);
-    if (length > longest_value)
+    if (length > longest)
         return orw_error(ORW_ERR_INPUT, "%s: %s = \"%.40s...\": the value is too long, it has %zu bytes: expected %s",
                          origin, option->key, value, length, expected);
     if (!good) {

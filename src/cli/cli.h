@@ -29,7 +29,7 @@ int orw_cli_tune(int argc, char **argv);
 int orw_cli_watch(int argc, char **argv);
 
 /* The values of an option that may be given several times. */
-enum { ORW_CLI_MOST_TEXTS = 64 };
+enum { ORW_CLI_MOST_TEXTS = 8192 }; /* two for each column of a table */
 typedef struct orw_cli_texts {
     int count;
     const char *texts[ORW_CLI_MOST_TEXTS];

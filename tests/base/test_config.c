@@ -226,7 +226,7 @@ static void test_damaged_files(void) {
     memset(text + head, 'n', 5000);
     strcpy(text + head + 5000, "\n");
     ok(read_text(c, text) == ORW_ERR_INPUT && strstr(orw_error_text(), ":2: ") &&
-           strstr(orw_error_text(), "5007 bytes") && strstr(orw_error_text(), "at most 4096"),
+           strstr(orw_error_text(), "5000 bytes") && strstr(orw_error_text(), "at most 4000"),
        "a line that is too long is refused, not cut: %s", orw_error_text());
     memset(text, 'n', 300);
     strcpy(text + 300, " = 1\n");

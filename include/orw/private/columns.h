@@ -35,16 +35,16 @@ orw_status orw_tabular_load_trained(const orw_config *config, const orw_columns 
  * type in both; otherwise NULL. Borrowed. */
 const char *orw_columns_confirmed_types(const orw_columns *columns, const orw_columns *other);
 
-/* A schema file is a CSV with the columns `column`, `type` and `found`. A type that is not the one found is a
- * correction. */
+/* A schema file is a CSV with the columns `column`, `type` and `found`, and any of the user's. A type that is not the
+ * one found is a correction. */
 typedef struct orw_schema_corrections {
-    char *types;         /* the value of data.types with them; NULL: there are none */
-    struct json_t *rows; /* private */
+    char *types;                 /* the value of data.types with them; NULL: there are none */
+    struct json_t *rows, *notes; /* private */
 } orw_schema_corrections;
 /* A missing file has none. A column that `types`, the value of data.types, names keeps that type, with a warning. */
 orw_status orw_schema_read(const char *path, const char *types, orw_schema_corrections *corrections);
 void orw_schema_corrections_clear(orw_schema_corrections *corrections);
-/* Of typed columns. Corrected rows stay as they were read. */
+/* Of typed columns. Corrected rows and the user's columns stay as they were read. */
 orw_status orw_schema_write(const char *path, const orw_columns *columns, const orw_schema_corrections *corrections);
 
 #endif

@@ -1,8 +1,10 @@
 /* schema.c - saves the schema of a table where its user can correct it, and takes the corrections. */
 #include "schema.h"
 
+#include <stdlib.h>
 #include <string.h>
 
+#include "orw/config_lines.h"
 #include "orw/latent.h"
 #include "orw/store.h"
 
@@ -33,7 +35,7 @@ static orw_status open_table(const tune_settings *settings, const orw_network *b
     for (int i = 0; i < orw_dictionary_size(settings->keys); i++) {
         const char *key, *value;
         orw_dictionary_at(settings->keys, i, &key, &value);
-        if (orw_config_has(config, key)) ORW_CALL(orw_config_set(config, ORW_FORMAT("%s=%s", key, value)));
+        if (orw_config_has(config, key)) ORW_CALL(orw_config_assign(config, "--set", key, value));
     }
     orw_log_enable(!quiet);
     const orw_status status = orw_tabular_open_trained(value_of(settings, "data.set"), config,
@@ -56,7 +58,8 @@ static orw_status try_types(tune_settings *settings, const orw_network *base, co
 static orw_status take_corrections(const char *path, const char *types, const orw_network *base,
                                    tune_settings *settings) {
     static const char key[] = "data.types: ";
-    const char *asked = ORW_FORMAT("%s", value_of(settings, "data.types"));
+    ORW_LOCAL(orw_free) char *asked = strdup(value_of(settings, "data.types"));
+    if (!asked) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     char with[ORW_FORMATTED], without[ORW_FORMATTED];
     ORW_CALL(try_types(settings, base, types, with));
     if (!*with) return ORW_OK;
@@ -72,7 +75,8 @@ static orw_status take_corrections(const char *path, const char *types, const or
 static orw_status keep_confirmed_types(const orw_network *base, tune_settings *settings) {
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *as_asked = NULL, *as_before = NULL;
     const orw_columns *trained = base ? orw_network_columns(base) : NULL;
-    const char *asked = ORW_FORMAT("%s", value_of(settings, "data.types"));
+    ORW_LOCAL(orw_free) char *asked = strdup(value_of(settings, "data.types"));
+    if (!asked) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     if (!trained || open_table(settings, base, true, &as_asked) != ORW_OK) return ORW_OK;
     const char *before = orw_columns_confirmed_types(orw_tabular_of(as_asked)->columns, trained);
     if (!before || strcmp(before, asked) == 0) return ORW_OK;

@@ -1,4 +1,5 @@
 /* schema.c - typed columns and their totals in a file in which they can be corrected. */
+#include <ctype.h>
 #include <stdlib.h>
 #include <strings.h>
 
@@ -7,6 +8,9 @@
 
 enum { COLUMN, TYPE, FOUND, CELLS };
 static const char *const cell_names[CELLS] = {"column", "type", "found"};
+
+/* A hidden copy of the file as it was written. "Replace all" changes the word under `found` too, but not there. */
+#define COPY_OF(path) ORW_FORMAT("%.*s.%s", (int)(basename(path) - (path)), path, basename(path))
 
 /* ---------------------------------------------------------------- data.types ------------------------------------ */
 
@@ -71,14 +75,20 @@ const char *orw_columns_confirmed_types(const orw_columns *columns, const orw_co
 
 /* ---------------------------------------------------------------- writing --------------------------------------- */
 
+/* The user's own cells follow ours. Those of the header are kept under the empty name. */
+static void print_cells(const char *const cells[CELLS], const json_t *notes, FILE *out) {
+    for (size_t k = 0; k < CELLS + json_array_size(notes); k++) {
+        if (k) fputc(',', out);
+        orw_cell_print(k < CELLS ? cells[k] : json_string_value(json_array_get(notes, k - CELLS)), ',', out);
+    }
+    fputc('\n', out);
+}
+
 static void print_row(const char *name, const char *type, const char *found, const orw_schema_corrections *corrections,
                       FILE *out) {
     const char *cells[CELLS] = {name, type, found};
     json_unpack(json_object_get(corrections->rows, name), "[ss]", &cells[TYPE], &cells[FOUND]);
-    for (int k = 0; k < CELLS; k++) {
-        orw_cell_print(cells[k], ',', out);
-        fputc(k + 1 < CELLS ? ',' : '\n', out);
-    }
+    print_cells(cells, json_object_get(corrections->notes, name), out);
 }
 
 static void print_column(const orw_columns *columns, int c, const orw_schema_corrections *corrections, FILE *out) {
@@ -110,13 +120,16 @@ orw_status orw_schema_write(const char *path, const orw_columns *columns, const 
     FILE *out = open_memstream(&text, &size);
     if (!out) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     orw_sheet_print_mark(columns, out);
-    fprintf(out, "%s,%s,%s\n", cell_names[COLUMN], cell_names[TYPE], cell_names[FOUND]);
+    print_cells(cell_names, json_object_get(corrections->notes, ""), out);
     for (int c = 0; c < columns->count; c++) print_column(columns, c, corrections, out);
     for (void *at = json_object_iter(omitted); at; at = json_object_iter_next(omitted, at))
         print_row(json_object_iter_key(at), "id", "id: left out", corrections, out);
     print_unused(columns, corrections, out);
     if (fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
-    return orw_replace_file(path, text, size);
+    /* In this order, a kill leaves no copy that is older than the file. */
+    remove(COPY_OF(path));
+    ORW_CALL(orw_replace_file(path, text, size));
+    return orw_replace_file(COPY_OF(path), text, size);
 }
 
 /* ---------------------------------------------------------------- reading --------------------------------------- */
@@ -128,49 +141,104 @@ static void print_item(const char *name, const char *type, FILE *out) {
     fprintf(out, "%s=%s", quote, type);
 }
 
-static orw_status take_row(const char *path, const orw_rows *row, const char *types, json_t *rows, FILE *out) {
-    const char *name = orw_without_guard(row->cells[COLUMN]), *found = row->count > FOUND ? row->cells[FOUND] : "";
-    if (row->count <= TYPE || !*name || orw_text_flaw(name) || orw_text_flaw(found))
+typedef struct reading {
+    const char *path, *types;
+    int place[CELLS], width; /* of our cells in a row, or -1; cells of the header */
+    json_t *written;         /* what the copy has under `found`, by the column's name */
+    orw_schema_corrections *into;
+    FILE *out; /* the value of data.types */
+} reading;
+
+static char *cell_of(const reading *self, const orw_rows *row, int k) {
+    static char none[] = "";
+    return self->place[k] >= 0 && self->place[k] < row->count ? row->cells[self->place[k]] : none;
+}
+
+/* A row that is ours but for its first word gets that word back. */
+static const char *found_of(const reading *self, const char *name, const char *found) {
+    const char *written = json_string_value(json_object_get(self->written, name));
+    if (!written || !*found) return written ? written : found;
+    return strcasecmp(found + strcspn(found, ":"), written + strcspn(written, ":")) == 0 ? written : found;
+}
+
+static orw_status keep_notes(const reading *self, const char *name, const orw_rows *row) {
+    json_t *notes = json_array();
+    bool good = json_object_set_new(self->into->notes, name, notes) == 0;
+    for (int c = 0; good && (c < row->count || c < self->width); c++)
+        if (c != self->place[COLUMN] && c != self->place[TYPE] && c != self->place[FOUND])
+            good =
+                json_array_append_new(notes, json_string(c < row->count ? orw_without_guard(row->cells[c]) : "")) == 0;
+    return good ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "%s: out of memory", self->path);
+}
+
+static orw_status take_row(const reading *self, const orw_rows *row) {
+    const char *path = self->path, *name = orw_without_guard(cell_of(self, row, COLUMN));
+    char *type = cell_of(self, row, TYPE);
+    if (!*type || !*name || orw_text_flaw(name) || orw_text_flaw(cell_of(self, row, FOUND)))
         return orw_error(ORW_ERR_INPUT, "%s: line %d: expected the name of a column and its type", path, row->line);
-    char *type = row->cells[TYPE];
+    ORW_CALL(keep_notes(self, name, row));
+    const char *found = found_of(self, name, cell_of(self, row, FOUND));
     const size_t length = strcspn(found, ":");
     if (strlen(type) == length && strncasecmp(type, found, length) == 0) return ORW_OK;
+    for (char *c = type; *c; c++) *c = (char)tolower((unsigned char)*c);
     ORW_CALL(orw_blame(ORW_FORMAT("%s: line %d", path, row->line), orw_types_check_word(type)));
-    if (is_named(types, name)) {
+    if (is_named(self->types, name)) {
         orw_warn("%s: line %d is replaced, since data.types (--type) names the column '%s'", path, row->line, name);
         return ORW_OK;
     }
     orw_log("%s corrects the type of '%s' to %s", path, name, type);
-    print_item(name, type, out);
-    if (json_object_set_new(rows, name, json_pack("[ss]", type, found)) == 0) return ORW_OK;
+    print_item(name, type, self->out);
+    if (json_object_set_new(self->into->rows, name, json_pack("[ss]", type, found)) == 0) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
 }
 
-static orw_status take_rows(const char *path, char *text, const char *types, json_t *rows, FILE *out) {
+static orw_status take_rows(reading *self, char *text) {
     orw_rows row;
     orw_rows_begin(&row, text);
-    bool has_header = orw_rows_next(&row) && row.count == CELLS;
-    for (int k = 0; k < CELLS && has_header; k++) has_header = strcmp(row.cells[k], cell_names[k]) == 0;
-    if (!has_header)
-        return orw_error(ORW_ERR_INPUT,
-                         "%s: found another file, expected a schema with the header column,type,found; move it away",
-                         path);
-    if (strcmp(types, "auto") != 0) fputs(types, out);
+    self->width = orw_rows_next(&row) ? row.count : 0;
+    for (int k = 0; k < CELLS; k++) {
+        self->place[k] = self->width - 1;
+        while (self->place[k] >= 0 && strcasecmp(row.cells[self->place[k]], cell_names[k]) != 0) self->place[k]--;
+    }
+    if (self->place[COLUMN] < 0 || self->place[TYPE] < 0 ||
+        (self->place[FOUND] < 0 && !json_object_size(self->written)))
+        return orw_error(
+            ORW_ERR_INPUT,
+            "%s: found another file, expected a schema whose header has column, type and found; move it away",
+            self->path);
+    ORW_CALL(keep_notes(self, "", &row));
+    if (strcmp(self->types, "auto") != 0) fputs(self->types, self->out);
     while (orw_rows_next(&row))
-        if (!row.comment) ORW_CALL(take_row(path, &row, types, rows, out));
+        if (!row.comment) ORW_CALL(take_row(self, &row));
+    return ORW_OK;
+}
+
+enum { MOST_BYTES = 1 << 26 };
+
+static orw_status read_copy(const char *path, json_t *written) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    orw_rows row;
+    if (!orw_file_exists(path)) return ORW_OK;
+    ORW_CALL(orw_text_read(path, MOST_BYTES, &text));
+    for (orw_rows_begin_with(&row, text, ','); orw_rows_next(&row);)
+        if (row.count > FOUND)
+            json_object_set_new(written, orw_without_guard(row.cells[COLUMN]), json_string(row.cells[FOUND]));
     return ORW_OK;
 }
 
 orw_status orw_schema_read(const char *path, const char *types, orw_schema_corrections *corrections) {
-    enum { MOST_BYTES = 1 << 26 };
     ORW_LOCAL(orw_free) char *text = NULL, *merged = NULL;
+    json_auto_t *written = json_object();
     size_t size = 0;
     if (!orw_file_exists(path)) return ORW_OK;
     ORW_CALL(orw_text_read(path, MOST_BYTES, &text));
     ORW_CALL(orw_text_from_windows1252(path, &text));
-    FILE *out = (corrections->rows = json_object()) ? open_memstream(&merged, &size) : NULL;
+    ORW_CALL(read_copy(COPY_OF(path), written));
+    *corrections = (orw_schema_corrections){.rows = json_object(), .notes = json_object()};
+    FILE *out = open_memstream(&merged, &size);
     if (!out) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
-    const orw_status status = take_rows(path, text, types, corrections->rows, out);
+    const orw_status status =
+        take_rows(&(reading){.path = path, .types = types, .written = written, .into = corrections, .out = out}, text);
     if (fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     if (status != ORW_OK || json_object_size(corrections->rows) == 0) return status;
     corrections->types = merged;
@@ -181,5 +249,6 @@ orw_status orw_schema_read(const char *path, const char *types, orw_schema_corre
 void orw_schema_corrections_clear(orw_schema_corrections *corrections) {
     free(corrections->types);
     json_decref(corrections->rows);
+    json_decref(corrections->notes);
     *corrections = (orw_schema_corrections){0};
 }

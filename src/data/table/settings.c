@@ -6,14 +6,15 @@
 #include "typed.h"
 
 #define STAGE ORW_STAGE_LATER ORW_STAGE_DATA
+enum { LONGEST = ORW_MOST_COLUMNS * (ORW_COLUMN_NAME + 25) }; /* bytes: an item for every column */
 
 const orw_option orw_column_type_options[] = {
-    {"data.types", ORW_TEXT, "", "", 0, 0, NULL,
+    {"data.types", ORW_TEXT, "", "", 0, LONGEST, NULL,
      "of a table: auto infers the type of each column, so that samples are valid rows; COLUMN=TYPE, .. also corrects "
      "some (real, integer, log, zeros, levels, category, boolean, id; free: part of no total); empty: all are "
      "unbounded reals",
      STAGE},
-    {"data.fix", ORW_TEXT, "", "", 0, 0, NULL,
+    {"data.fix", ORW_TEXT, "", "", 0, LONGEST, NULL,
      "of a table: columns that are fixed or bounded, such as age=28, cement=200..400, water<=180; implies data.types = "
      "auto",
      STAGE},
