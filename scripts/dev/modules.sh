@@ -17,7 +17,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
         split("orw program scene data tokenizer encoder prompts encoder place store frechet metric features metric gsl base config_lines base local base " \
             "cgroup base allocation parallel schedule parallel ranks loop shareable encoder " \
             "partition parallel replica parallel shared_weights model checkpoint_slices store trainer fit " \
-            "context base downloads base relay base redact base driver program job_table program call_limit loop " \
+            "context base downloads base relay base redact base shell base copy store driver program job_table program call_limit loop " \
             "pages base textfile base home base imported store named base version base diffusion model labels model latent model pipeline store " \
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \
             "deviation tensor fold model " \

@@ -272,16 +272,3 @@ char *orw_redact_into(char text[ORW_FORMATTED], const char *key, const char *val
     ORW_LOCAL(orw_free) char *redacted = orw_redact(key, value);
     return orw_format(text, "%s", redacted ? redacted : "");
 }
-
-orw_status orw_redact_all(const orw_dictionary *texts, orw_dictionary **copy) {
-    orw_status status = orw_dictionary_create(copy);
-    for (int i = 0; i < orw_dictionary_size(texts) && status == ORW_OK; i++) {
-        const char *key, *value;
-        orw_dictionary_at(texts, i, &key, &value);
-        ORW_LOCAL(orw_free) char *redacted = orw_redact(key, value);
-        status = redacted ? orw_dictionary_set(*copy, key, "%s", redacted)
-                          : orw_error(ORW_ERR_SYSTEM, "%s: out of memory", key);
-    }
-    if (status != ORW_OK) orw_dictionary_destroy(copy);
-    return status;
-}

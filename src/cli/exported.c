@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "orw/private/redact.h"
 #include "orw/store.h"
 #include "orw/textfile.h"
 #include "table.h"
@@ -95,7 +96,7 @@ static void plain(char *text) {
     *to = '\0';
 }
 
-orw_status orw_cli_provenance(const char *path, orw_dictionary *into) {
+static orw_status read_provenance(const char *path, orw_dictionary *into) {
     char file[4096], *text = NULL, *line;
     if (!orw_cli_is_folder(path)) return orw_run_file_provenance(path, into);
     ORW_CALL(read_text(path, "provenance", file, sizeof file, &text));
@@ -112,4 +113,13 @@ orw_status orw_cli_provenance(const char *path, orw_dictionary *into) {
     }
     free(text);
     return status;
+}
+
+/* Redacted, since it goes into reports and published tables. */
+orw_status orw_cli_provenance(const char *path, orw_dictionary *into) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *stored = NULL, *redacted = NULL;
+    ORW_CALL(orw_dictionary_create(&stored));
+    ORW_CALL(read_provenance(path, stored));
+    ORW_CALL(orw_redact_all(stored, &redacted));
+    return orw_dictionary_add(into, redacted);
 }

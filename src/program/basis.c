@@ -5,6 +5,7 @@
 #include <ctype.h>
 
 #include "frame.h"
+#include "orw/private/redact.h"
 
 const orw_config *orw_common_config(const orw_config *config) {
     const orw_context *context = orw_context_of(config);
@@ -38,17 +39,10 @@ static bool reaches(const orw_option *option, const char *sub, const char *stage
 }
 
 void orw_label_append(char *label, size_t capacity, const char *name, const char *value) {
-    enum { END = 24 };
-    const size_t length = strlen(value);
-    const bool whole = length < ORW_WORD && !value[strspn(value, NAME_SIGNS ". ,:/+")];
-    char *word = ORW_FORMAT("%s", whole || length < END ? value : value + length - END);
-    for (char *c = word; *c; c++) {
-        *c = (char)tolower((unsigned char)*c);
-        if (!strchr(NAME_SIGNS ".", *c) || (*c == '-' && (!c[1] || c[1] == '-'))) *c = '_';
-    }
+    char word[ORW_FORMATTED];
+    orw_label_word(word, value);
     orw_append(label, capacity, "-%s%s", strcmp(name, "reward") == 0 && isalpha((unsigned char)*word) ? "" : name,
                word);
-    if (!whole) orw_append(label, capacity, "_%06x", (unsigned)(orw_digest(value, length, 0) & 0xffffff));
 }
 
 void orw_label_key(const orw_config *config, const char *key, const char *value, char label[256]) {
@@ -112,6 +106,10 @@ static bool is_own(const orw_variant *variant, const orw_option *option) {
 orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about) {
     const orw_option *option;
     for (int i = 0; (option = orw_config_option_at(variant->config, i)); i++) {
+        /* The base model's evaluation is named after such a value too, and has no overrides that say so. */
+        const char *value = orw_config_raw(variant->config, option->key);
+        if (departs(orw_common_config(variant->config), variant->config, option->key) && strchr(value, '/'))
+            ORW_CALL(orw_dictionary_set(about, ORW_FORMAT("run.%s", option->key), "%s", value));
         if (!is_own(variant, option)) continue;
         ORW_CALL(orw_dictionary_set(about, "run.reference", "%s", REFERENCE_NAME(variant->config)));
         if (reaches(option, "base", ORW_STAGE_BASE))

@@ -10,27 +10,27 @@
 #include "orw/private/context.h"
 #include "orw/private/score_cache.h"
 #include "orw/tabular.h"
+#include "orw/textfile.h"
 #include "versions.h"
 
-/* Appends the rest of the line behind `start` to text[ORW_FORMATTED], or else `preset`. */
-static const char *append_value(char *text, const char *lines, const char *start, const char *preset) {
-    const char *found = lines ? strstr(lines, start) : NULL, *value = found ? found + strlen(start) : preset;
-    orw_append(text, ORW_FORMATTED, "%.*s", (int)strcspn(value, "\n"), value);
-    return text;
+/* "KEY=VALUE" into text[ORW_FORMATTED], with the value that a stored configuration has, or else `preset`. */
+static const char *assign_stored(char *text, const char *configuration, const char *key, const char *preset) {
+    const char *dot = strchr(key, '.'), *start = dot ? ORW_FORMAT("\n%s =", dot + 1) : "reward =";
+    const char *section = dot ? strstr(configuration, ORW_FORMAT("\n[%.*s]\n", (int)(dot - key), key)) : configuration;
+    const char *found = section ? strstr(section, start) : NULL, *end = section ? strstr(section + 1, "\n[") : NULL;
+    const char *value = found && (!end || found < end) ? found + strlen(start) : preset;
+    return orw_format(text, "%s=%s", key, orw_text_item(ORW_FORMAT("%.*s", (int)strcspn(value, "\n"), value)));
 }
 
-#define ASSIGNMENT(key, lines, start, preset) append_value(ORW_FORMAT(key "="), lines, start, preset)
+#define STORED(key, preset) assign_stored((char[ORW_FORMATTED]){""}, configuration, key, preset)
 
-static orw_status derive_stored(const orw_config *config, const char *identity, const char *configuration,
-                                orw_config **stored) {
-    const char *section = configuration ? strstr(configuration, "\n[reward]\n") : NULL;
-    const char *const keys[] = {
-        ASSIGNMENT("reward", identity, "\nreward = ", ""),
-        ASSIGNMENT("evaluate.rewards", identity, "\nevaluate.rewards = ", ""),
-        ASSIGNMENT("reward.files", identity, "\nreward.files = ", ""),
-        ASSIGNMENT("python.interpreter", identity, "\npython.interpreter = ", orw_python_options[0].preset),
-        ASSIGNMENT("reward.timeout", section, "\ntimeout = ", orw_command_options[0].preset),
-        NULL};
+static orw_status derive_stored(const orw_config *config, const char *configuration, orw_config **stored) {
+    const char *const keys[] = {STORED("reward", ""),
+                                STORED("evaluate.rewards", ""),
+                                STORED("reward.files", ""),
+                                STORED("python.interpreter", orw_python_options[0].preset),
+                                STORED("reward.timeout", orw_command_options[0].preset),
+                                NULL};
     return orw_config_derive(config, keys, stored);
 }
 
@@ -111,9 +111,9 @@ orw_status orw_versions_infer(const char *folder, const char *reference, const o
     if (!orw_file_exists(result) || orw_run_file_provenance(result, about) != ORW_OK ||
         orw_run_file_provenance(ORW_FORMAT("%s/runs/%s/run.h5", folder, reference), run) != ORW_OK)
         return ORW_OK;
-    const char *identity = orw_dictionary_get(about, "identity"), *parents = orw_dictionary_get(about, "run.from");
-    if (!identity || !parents ||
-        derive_stored(config, identity, orw_dictionary_get(run, "configuration"), &stored) != ORW_OK)
+    const char *configuration = orw_dictionary_get(run, "configuration");
+    const char *parents = orw_dictionary_get(about, "run.from");
+    if (!configuration || !*configuration || !parents || derive_stored(config, configuration, &stored) != ORW_OK)
         return ORW_OK;
     return infer_versions(result, reference, stored, parents, versions);
 }

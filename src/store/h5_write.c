@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/private/redact.h"
+
 enum { SLAB = 1 << 22 }; /* bytes compared at once */
 
 bool orw_h5_compares(hid_t place) {
@@ -123,7 +125,9 @@ orw_status orw_h5_write_texts(hid_t object, const orw_dictionary *texts) {
 
 orw_status orw_h5_write_provenance(hid_t file, const orw_dictionary *texts) {
     hid_t group;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *redacted = NULL;
+    ORW_CALL(orw_redact_all(texts, &redacted));
     ORW_CALL(orw_h5_make_group(file, "provenance", &group));
-    orw_status status = orw_h5_write_texts(group, texts);
+    orw_status status = orw_h5_write_texts(group, redacted);
     return orw_h5_closed(status, H5Gclose(group), "H5Gclose");
 }

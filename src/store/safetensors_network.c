@@ -1,6 +1,8 @@
 /* safetensors_network.c - a network's parameters out of a safetensors file and into one. */
 #include "stored.h"
 
+#include "orw/private/redact.h"
+
 #include <errno.h>
 #include <inttypes.h>
 #include <jansson.h>
@@ -180,7 +182,9 @@ orw_status orw_safetensors_save_as(const char *path, const orw_network *network,
     size_t largest = 0;
     for (int i = 0; i < orw_network_parameter_count(network); i++)
         if (orw_network_parameter(network, i)->count > largest) largest = orw_network_parameter(network, i)->count;
-    char *header = make_header(network, description, metadata), *aside = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *redacted = NULL;
+    ORW_CALL(orw_redact_all(metadata, &redacted));
+    char *header = make_header(network, description, redacted), *aside = NULL;
     float *torch = malloc(largest * sizeof *torch);
     orw_status status = ORW_OK;
     FILE *stream = NULL;

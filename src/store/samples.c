@@ -6,6 +6,7 @@
 
 #include "orw/data.h"
 #include "orw/local.h"
+#include "orw/private/redact.h"
 #include "orw/textfile.h"
 
 /* Every rank writes rows [first, first + count) of a data set with `shape[0]` rows. */
@@ -73,13 +74,7 @@ static orw_status describe(const orw_comm *comm, hid_t file, const char *name, c
 /* Rank 0's texts for all: HDF5 lays the attributes out on every rank, and ranks whose texts differ in length would
  * write different files or wait for each other for ever. */
 static orw_status share_texts(const orw_comm *comm, const orw_dictionary *about, orw_dictionary **texts) {
-    orw_status status = orw_dictionary_create(texts);
-    for (int i = 0; about && status == ORW_OK && i < orw_dictionary_size(about); i++) {
-        const char *key, *value;
-        orw_dictionary_at(about, i, &key, &value);
-        status = orw_dictionary_set(*texts, key, "%s", value);
-    }
-    ORW_CALL(orw_comm_agree(comm, status));
+    ORW_CALL(orw_comm_agree(comm, orw_redact_all(about, texts)));
     return orw_dictionary_broadcast(comm, *texts);
 }
 

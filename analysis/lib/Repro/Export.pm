@@ -17,6 +17,7 @@ use strict;
 use warnings;
 use Exporter 'import';
 use List::Util qw(min sum uniq);
+use Repro::Runs qw(folder_of);
 use Repro::Table qw(cells_of content_of copy_file make_folder names_in number read_pairs write_file write_table);
 use Repro::Tool qw(exported);
 our @EXPORT_OK = qw(experiments_in export_experiment remove_folder);
@@ -78,11 +79,15 @@ sub export_rewards {
 
 # A run that was published is a folder of tables, and complete.
 sub export_run {
-    my ($orw, $folder, $to) = @_;
+    my ($orw, $folder, $runs, $name) = @_;
     my $published = !-e "$folder/run.h5";
     my $from = $published ? $folder : "$folder/run.h5";
+    my $provenance = table_text($orw, $from, 'provenance');
+    # A folder that is named after a path or a command's arguments must not give its name to the report.
+    if ($provenance =~ /^run\.renamed\t/m && $provenance =~ /^run\.name\t([a-z][\w.+-]*)$/am) { ($name, my $real) = ($1, $name); folder_of($name, $real) }
+    my $to = "$runs/$name";
     make_folder($to);
-    export_table($orw, $from, 'provenance', $to);
+    write_file("$to/provenance.tsv", $provenance);
     my $about = read_pairs("$to/provenance.tsv");
     my $complete = $published || -f "$folder/policy.h5";
     export_table($orw, $from, 'evaluation', $to) if $complete;
@@ -90,7 +95,7 @@ sub export_run {
     export_rewards($orw, $folder, "$to/rewards.tsv") if $complete;
     export_best("$folder/best.csv", $about, "$to/best.tsv") if $complete && defined $about->{'data.table'} && -f "$folder/best.csv";
     export_table($orw, "$folder/samples/final.h5", 'samples', $to) if $complete && defined $about->{'data.table'} && -f "$folder/samples/final.h5";
-    return { (map { $_ => $about->{"run.$_"} } qw(alpha seed)), method => $about->{'run.setting'}, complete => $complete ? 'yes' : 'no' };
+    return { (map { $_ => $about->{"run.$_"} } qw(alpha seed)), name => $name, method => $about->{'run.setting'}, complete => $complete ? 'yes' : 'no' };
 }
 
 sub export_runs {
@@ -100,11 +105,11 @@ sub export_runs {
     for my $name (@names) {
         my $run = eval {
             die "expected a folder named by letters, digits and . _ + -\n" unless $name =~ /\A[A-Za-z0-9][A-Za-z0-9_.+-]*\z/;
-            export_run($orw, "$results/runs/$name", "$data/runs/$name");
+            export_run($orw, "$results/runs/$name", "$data/runs", $name);
         };
         push @$skipped, "run $name: $@" and next unless $run;
-        $kept{$name} = 1;
-        push @runs, { %$run, name => $name } unless ($run->{method} // '') eq 'base';
+        $kept{ $run->{name} } = 1;
+        push @runs, $run unless ($run->{method} // '') eq 'base';
     }
     remove_folder("$data/runs/$_") for grep { !$kept{$_} } names_in("$data/runs");
     return write_table("$data/runs.tsv", [qw(name method alpha seed complete)], @runs);

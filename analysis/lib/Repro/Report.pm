@@ -14,7 +14,7 @@ use Repro::Runs qw(uses_paper_loss);
 use Repro::Summary qw(control_sentence has_enough_seeds short_look);
 use Repro::Table qw(content_of names_in number read_table write_file);
 use Repro::Tool qw(is_on_path);
-use Repro::Words qw(for_drawn hacking_words has_drawn_data labels_of model_of runs_of verdict_words with_interval);
+use Repro::Words qw(without_digest for_drawn hacking_words has_drawn_data labels_of model_of runs_of verdict_words with_interval);
 our @EXPORT_OK = qw(write_report);
 
 # ---------------------------------------------------------------- figures
@@ -223,15 +223,15 @@ sub control_part {
             'That part comes from training the model on its own samples.') : ());
 }
 
-# The names of an experiment's model and reward, if `orw tune` has made it; else nothing. Files go by their own names, without their folders.
+# The names of an experiment's model and reward, if `orw tune` has made it; else nothing.
 sub tuned_words {
     my ($results, $experiment) = @_;
     my ($setting) = @{ $experiment->{settings} };
     return unless $experiment->{name} eq 'tune' && $setting && -f "$results->{out}/tune.conf";
     my $config = $setting->{first}{config};
-    my $last = sub { $_[0] =~ s{/+\z}{}r =~ s{\A\w+:|.*/}{}gr };
-    my $model = ($config->{'base.init'} // '') =~ /\A(?:|none)\z/ ? 'A model of ' . $last->($config->{'data.set'} // 'your data') : model_of($setting);
-    my $reward = ($config->{reward} // '') =~ s{(?<=[\w:])(?<!\d)/\S*/|(?<=:)[^\s:]*/}{}gr =~ s/\b(?:python|command|plugin)://gr;
+    my $data = without_digest($config->{'data.set'} // 'your data') =~ s/\A\w+://r;
+    my $model = ($config->{'base.init'} // '') =~ /\A(?:|none)\z/ ? "A model of $data" : model_of($setting);
+    my $reward = without_digest($config->{reward} // '') =~ s/\b(?:python|command|plugin)://gr;
     my $text = $reward =~ /\bclip\b/ && $config->{'reward.text'};
     return "$model, tuned " . ($reward =~ s/\A-1 *\* *(?!.* \+ )// ? 'to minimise' : 'for') . " $reward" . ($text ? " of “$text”" : '');
 }

@@ -10,7 +10,7 @@ use Repro::Controls qw(is_control);
 use Repro::Rows qw(has_rows);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Table qw(number);
-our @EXPORT_OK = qw(alpha_words check_words figure_labels floor short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words);
+our @EXPORT_OK = qw(alpha_words check_words figure_labels floor short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words without_digest);
 
 sub floor { my ($x) = @_; return int($x) - ($x < int $x) }
 sub decimals { my ($x, $digits) = @_; return $x ? max(0, $digits - 1 - floor(log(abs $x) / log 10 + 1e-9)) : 0 }
@@ -61,10 +61,13 @@ sub data_set_of {
     return $name =~ /\A(.+?) sha256 / ? $1 : $name =~ s/ .*//sr;
 }
 
+# `orw export` leaves only the name of a path or a command, with the digest of the whole.
+sub without_digest { my ($value) = @_; return $value =~ s/ \[[0-9a-f]{16}\]\z//r }
+
 sub model_of {
     my ($setting) = @_;
     my $name = $setting->{first}{config}{'base.init'} // '';
-    return $name !~ /\A(?:|none)\z/ ? $name =~ s{/+\z}{}r =~ s{.*/}{}sr : $setting->{first}{name} ? 'a model trained here' : 'small MLPs';
+    return $name !~ /\A(?:|none)\z/ ? without_digest($name) : $setting->{first}{name} ? 'a model trained here' : 'small MLPs';
 }
 
 my %WORDS = ('weight.tau' => 'τ = {}', 'even_digit.score' => '{} reward', 'weight.normalise' => 'weights: {}', 'finetune.rate' => 'learning rate {}',

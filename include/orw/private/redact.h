@@ -15,7 +15,11 @@ char *orw_redact(const char *key, const char *value);
 /* The same as a text of the enclosing block, as far as that has room. */
 #define ORW_REDACTED(key, value) orw_redact_into((char[ORW_FORMATTED]){""}, key, value)
 char *orw_redact_into(char text[ORW_FORMATTED], const char *key, const char *value);
-/* Creates a copy of `texts`, which may be NULL, with every value redacted. */
+/* Creates a copy of the provenance `texts`, which may be NULL, with every value redacted. Where a run is named after
+ * such a value, it gets another name than its folder has, and the key run.renamed. */
 orw_status orw_redact_all(const orw_dictionary *texts, orw_dictionary **copy);
+
+/* A value as the names of runs have it. A text or a list is made a word; one that loses much, its end and a digest. */
+char *orw_label_word(char word[ORW_FORMATTED], const char *value);
 
 #endif

@@ -1,6 +1,8 @@
 /* unet2d_plan.c - from the keys of a UNet2DModel's config.json to layers, and parameters under diffusers' names. */
 #include "unet2d.h"
 
+#include "orw/private/redact.h"
+
 #include <stdlib.h>
 #include <string.h>
 
@@ -133,7 +135,10 @@ static orw_status describe_inputs(builder *b, const orw_dictionary *given) {
 
 static orw_status keep_note(orw_network *network, const orw_dictionary *given, const char *key) {
     const char *text = orw_dictionary_get(given, key);
-    return text ? orw_dictionary_set(network->description, key, "%s", text) : ORW_OK;
+    if (!text) return ORW_OK;
+    ORW_LOCAL(orw_free) char *redacted = orw_redact(key, text);
+    if (!redacted) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", key);
+    return orw_dictionary_set(network->description, key, "%s", redacted);
 }
 
 static orw_status check_sizes(const builder *b) {
