@@ -13,7 +13,7 @@ use Repro::Page qw(page_script panel_script);
 use Repro::Panels qw(panel_of is_kind);
 use Repro::Plot qw(quoted);
 use Repro::Rows qw(has_rows);
-use Repro::Runs qw(select_settings with_neighbours);
+use Repro::Runs qw(folder_of select_settings with_neighbours);
 use Repro::Styles qw(assign_styles);
 use Repro::Svg qw(shorten_svg);
 use Repro::Table qw(content_of copy_file make_folder names_in number read_table read_with_defaults refuse write_file);
@@ -120,14 +120,14 @@ sub sheet {
     my $folder = $base ? $run->{about}{'run.reference'} // 'base' : $run->{name};
     my $name = $base ? "grid-$folder" : 'grid-' . ($run->{setting} eq 'orw' ? '' : "$run->{setting}-") . "alpha$run->{alpha}";
     return if $folder =~ m{/} || has_rows($run);
-    my $samples = "$at->{results}/runs/$folder/samples";
+    my $samples = "$at->{results}/runs/" . folder_of($folder) . '/samples';
     my $prompts = $run->{about}{'prompts.count'} // '';
     my $columns = $prompts =~ /\A[1-9][0-9]?\z/ && $prompts > 1 ? $prompts : 8;
     $at->{sheets}{$name} //= do {
         my ($done, $said) = !-f "$samples/final.h5" ? (eval { copy_file("$samples/sheet.png", "$at->{figures}/$name.png"); 1 } // 0, '')
             : call($at->{orw}, 'grid', "$samples/final.h5", "$at->{figures}/$name.png", '--count', $columns * min($columns, 8), '--columns', $columns, '--scale', 1);
         unlink "$at->{data}/$name.error";
-        not_drawn($at, $name, $said =~ s/\s+\z//r =~ s/.*\n//sr) if !$done && $said;
+        not_drawn($at, $name, $said =~ s/\s+\z//r =~ s/.*\n//sr || 'orw grid failed') if !$done && -f "$samples/final.h5";
         $done;
     };
     return $at->{sheets}{$name} ? $name : ();
@@ -154,7 +154,11 @@ sub columns_told {
     return @prompts > 1 && @prompts <= 12 ? "The samples' columns: " . join('; ', @prompts) . '.' : ();
 }
 
-sub wait_for_children { my ($left) = @_; waitpid shift @children, 0 while @children > $left; return }
+sub wait_for_children {
+    my ($left) = @_;
+    waitpid(shift @children, 0) and $? and die "a process that draws was ended; the same command draws again\n" while @children > $left;
+    return;
+}
 
 # PNG and PDF take longest and nothing reads them: once one has worked, they are drawn beside the rest.
 sub draw_with_cairo {
@@ -174,7 +178,7 @@ sub draw_script {
     my ($at, $name, $panel, %set) = @_;
     write_script("$at->{data}/$panel->{name}.gp", $panel->{script}, %set, %{ $panel->{set} });
     return unless gnuplot($at, [ "$panel->{name}.gp", "$at->{figures}/$name.svg" ]);
-    draw_with_cairo($at, [ "$panel->{name}.gp", "$at->{figures}/$name.png" ]);
+    draw_with_cairo($at, map { [ "$panel->{name}.gp", "$at->{figures}/$name.$_" ] } qw(png pdf));
     return [ panel => "$at->{name}/$name.svg" ];
 }
 
@@ -201,7 +205,7 @@ sub draw_plots {
         write_file("$at->{data}/$panel->{name}-panel.gp", panel_script($panel, @$panels > 1 ? '(' . chr(ord('a') + $p % 26) . ") $panel->{heading}" : undef));
     }
     return unless gnuplot($at, [ "$name.gp", "$at->{figures}/$name.svg", map { $_->{file} } @placed ], map { [ "$_->{name}-panel.gp", "$at->{data}/$_->{name}-panel.svg" ] } @$panels);
-    draw_with_cairo($at, map { [ "$name.gp", "$at->{figures}/$name.$_" ] } 'png', @$panels > 1 || @$sheets ? 'pdf' : ());
+    draw_with_cairo($at, map { [ "$name.gp", "$at->{figures}/$name.$_" ] } qw(png pdf));
     return ((map { [ panel => "data/$at->{name}/$_->{name}-panel.svg" ] } @$panels), map { [ legend => $_->{label}, $_->{colour}, $_->{line} ? $_->{dash} : 0, $_->{mark} // 0 ] } @legend);
 }
 

@@ -9,7 +9,11 @@ use strict;
 use warnings;
 use Exporter 'import';
 use Repro::Table qw(content_of number read_pairs read_table);
-our @EXPORT_OK = qw(parse_selector read_experiment select_settings uses_paper_loss with_neighbours);
+our @EXPORT_OK = qw(folder_of parse_selector read_experiment select_settings uses_paper_loss with_neighbours);
+
+# The folder of the run that the tables call NAME. Where the two differ, the step that exports says so, and no file has it.
+my %folders;
+sub folder_of { my ($name, $told) = @_; return $told ? $folders{$name} = $told : $folders{$name} // $name }
 
 sub read_config {
     my ($text) = @_;
@@ -63,14 +67,26 @@ sub shared_settings {
     return map { $_ => $run->{config}{$_} // '' } @keys;
 }
 
-# A change under way (--allow-change) to something that decides it. More rounds are none where they leave the earlier learning rates alone.
+# A change under way (--allow-change) to something that decides it. To make it longer is none.
 sub changed_key {
     my ($run) = @_;
     my %decides = map { s/\A[!+*]//r => 1 } split ' ', $run->{about}{'run.decides'} // '';
+    return (grep { $decides{$_} && !/\Afinetune\.(?:rounds|calls|call_limit)\z/ } ($run->{about}{changes} // '') =~ /([\w.]+) = /g)[0];
+}
+
+# The earlier lengths of a run that was made longer, where they have decided its learning rates.
+sub earlier_lengths {
+    my ($run) = @_;
+    return '' if ($run->{config}{'finetune.final_share'} // 1) eq '1';
     my $decay = number($run->{config}{'finetune.decay_rounds'});
-    my @lengths = ($run->{about}{changes} // '') =~ /finetune\.rounds = ([0-9]+), now ([0-9]+)/g;
-    delete $decides{'finetune.rounds'} if ($run->{config}{'finetune.final_share'} // 1) eq '1' || $decay && @lengths && !grep { $_ < $decay } @lengths;
-    return (grep { $decides{$_} } ($run->{about}{changes} // '') =~ /([\w.]+) = /g)[0];
+    return join ' ', grep { !$decay || $_ < $decay } ($run->{about}{changes} // '') =~ /finetune\.rounds = ([0-9]+), now /g;
+}
+
+# The seeds of a setting are averaged, so they must have had the same learning rates.
+sub is_unlike_its_seeds {
+    my ($run, @all) = @_;
+    my $own = earlier_lengths($run) or return 0;
+    return scalar grep { $_->{setting} eq $run->{setting} && $_->{alpha} == $run->{alpha} && earlier_lengths($_) ne $own } @all;
 }
 
 sub made_from { my ($about) = @_; return join "\n", grep { !/\Aevaluate\./ } split /\n/, $about->{'run.from'} // '' }
@@ -143,6 +159,8 @@ sub read_experiment {
         my $usual = $turn == 2 ? usual_settings(@runs) : undef;
         @runs = grep { my $run = $_; $try->("run $run->{name}", sub { die "$_\n" for grep { defined } objection($data, $run, $usual); 1 }) } @runs;
     }
+    my @all = @runs;
+    @runs = grep { my $run = $_; $try->("run $run->{name}", sub { !is_unlike_its_seeds($run, @all) or die "finetune.rounds was changed while it ran\n" }) } @all;
     push @runs, $try->('theorems', sub { theorems($data) }) if -f "$data/verdicts.tsv";
     return { name => $name, data => $data, settings => [ settings_of(@runs) ], left_out => \@left_out, incomplete => scalar grep { $_->{complete} ne 'yes' } @listed };
 }

@@ -26,6 +26,13 @@ sub become {
     return POSIX::_exit(127);
 }
 
+# A program that somebody has killed says nothing about the results, so they must not be written without its part. No eval catches this.
+sub stop_with {
+    my ($program) = @_;
+    print STDERR 'analysis: ', $program =~ s{.*/}{}sr, ": ended by signal $?; the same command goes on\n";
+    exit 2;
+}
+
 # call([{ in => FOLDER }], COMMAND...): (success, what it printed, errors included).
 sub call {
     my @command = @_;
@@ -33,7 +40,9 @@ sub call {
     my $child = open(my $said, '-|') // die "no process for $command[0]: $!\n";
     become(!defined $folder || chdir $folder ? @command : $folder) unless $child;
     my $text = do { local $/; <$said> } // '';
-    return (close $said, $text);
+    my $done = close $said;
+    stop_with($command[0]) if $? =~ /\A(?:1|2|9|15)\z/; # HUP, INT, KILL, TERM
+    return ($done, $text);
 }
 
 sub start_batch {
