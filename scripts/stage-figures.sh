@@ -61,7 +61,7 @@ stage_figures() {
     if [ $# -eq 0 ]; then
         say "$(awk 'NF && !seen[$0]++' <<< "$omissions")"
         say_verdicts
-        has_gnuplot || say "gnuplot was not found, so the report has no curves; where it is installed, \`orw report $out\` adds them"
+        has_gnuplot || say "gnuplot was not found, so the report has no curves; where it is installed, \`orw report $(printf %q "$out")\` adds them"
         say "report: $out/report.html"
     elif [ "$drawn" = " $1 " ]; then
         say "first figures: $out/report.html"

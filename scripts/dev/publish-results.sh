@@ -52,7 +52,7 @@ results=$(cd "$called_from" && cd "$results" 2> /dev/null && pwd -P) || die "$re
 orw=${BUILD:-build}/bin/orw
 case $orw in /*) ;; *) orw=$PWD/$orw ;; esac
 [ -x "$orw" ] || die "$orw: missing, expected it built (make build)"
-[ -f "$results/figures/stamp" ] && [ -f "$results/claims.tsv" ] || die "$results: no figures in it, expected them drawn (./reproduce.sh figures --profile $profile --out $results)"
+[ -f "$results/figures/stamp" ] && [ -f "$results/claims.tsv" ] || die "$results: no figures in it, expected them drawn (./reproduce.sh figures --profile $profile --out $(printf %q "$results"))"
 
 for figure in ${shown[@]+"${shown[@]}"}; do
     [ -f "$results/figures/$figure" ] || die "--figure: found '${figure%.png}', expected EXPERIMENT/NAME of a figure in $results/figures"

@@ -2,8 +2,10 @@
 #include "cli.h"
 
 #include <errno.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "orw/home.h"
@@ -26,6 +28,12 @@ static char *with_home(char *word) {
     return asprintf(&whole, "%.*s%s", (int)(path - word), word, orw_home_expand(path)) < 0 ? word : whole;
 }
 
+/* A script that is to die with its parent must first end the process groups that it has started. */
+static void end_gently(void) {
+    int number = 0;
+    if (prctl(PR_GET_PDEATHSIG, &number) == 0 && number == SIGKILL) prctl(PR_SET_PDEATHSIG, SIGTERM);
+}
+
 /* Returns only where it fails. */
 static orw_status become_script(int argc, char **argv) {
     char script[ORW_OUTPUT];
@@ -42,6 +50,7 @@ static orw_status become_script(int argc, char **argv) {
     for (int i = 0; i < argc; i++) words[2 + i] = with_home(argv[i]);
     const char *data = getenv("ORW_DATA");
     if (data && *data == '~') setenv("ORW_DATA", orw_home_expand(data), 1);
+    end_gently();
     execvp(words[0], words);
     const int reason = errno;
     for (int i = 0; i < argc; i++)

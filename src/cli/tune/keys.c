@@ -32,7 +32,7 @@ orw_status orw_tune_assign_keys(const orw_cli_texts *assignments, orw_dictionary
     return ORW_OK;
 }
 
-static void print_line(FILE *out, const char *name, const char *value) {
+void orw_tune_print_key(FILE *out, const char *name, const char *value) {
     const char *quote = strpbrk(value, "#;\"'") ? "\"" : "";
     fprintf(out, "%s = %s", name, quote);
     for (; *value; value++) {
@@ -48,7 +48,7 @@ static void print_keys(FILE *out, const orw_dictionary *keys, bool of_group) {
         const char *key, *value;
         orw_dictionary_at(keys, i, &key, &value);
         if ((strncmp(key, group, strlen(group)) == 0) == of_group)
-            print_line(out, of_group ? key + strlen(group) : key, value);
+            orw_tune_print_key(out, of_group ? key + strlen(group) : key, value);
     }
 }
 

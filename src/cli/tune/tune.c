@@ -1,12 +1,16 @@
 /* tune.c - `orw tune`: fine-tunes a model, a folder of pictures or a table for a reward, without any settings. */
 #include <errno.h>
+#include <signal.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
+#include <sys/prctl.h>
 #include <unistd.h>
 
 #include "orw/private/allocation.h"
 #include "orw/private/driver.h"
 #include "orw/private/job_table.h"
+#include "orw/private/shell.h"
 #include "orw/store.h"
 #include "schema.h"
 #include "tune.h"
@@ -45,8 +49,12 @@ static void add_switches(const tune_request *request, const char **words) {
     if (request->allow_change) *words = "--allow-change";
 }
 
+static void close_file(FILE **file) {
+    if (*file) fclose(*file);
+}
+
 /* The output of `orw run --plan --cost`. The keys go on its command line, since nothing is written before they are
- * known to be valid. */
+ * known to be valid. A list of many columns, which is too long for an argument, goes into a file in memory. */
 static int ask_for_plan(const tune_request *request, const tune_settings *settings, const tune_run *run,
                         char **answer) {
     enum { FIXED = 7 };
@@ -54,14 +62,23 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
     const char *const fixed[FIXED] = {run->orw, "run", settings->defaults, "--out", request->out, "--plan", "--cost"};
     ORW_LOCAL(orw_free) char *texts = malloc((size_t)keys * ORW_FORMATTED);
     ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + SWITCHES + 1), sizeof *command);
-    if (!texts || !command) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
-    memcpy(command, fixed, sizeof fixed);
+    ORW_LOCAL(close_file) FILE *lists = fdopen(memfd_create("lists", 0), "w");
+    if (!texts || !command || !lists) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
+    const char *with_lists = ORW_FORMAT("/proc/self/fd/%d", fileno(lists));
+    const char **word = mempcpy(command, fixed, sizeof fixed);
+    orw_tune_print_key(lists, "inherit", settings->defaults);
     for (int i = 0; i < keys; i++) {
         const char *key, *value;
         orw_dictionary_at(settings->keys, i, &key, &value);
-        command[FIXED + i] = orw_format(texts + (size_t)i * ORW_FORMATTED, "--set=%s=%s", key, value);
+        if (settings->table && strlen(value) > ORW_OUTPUT && orw_is_choice("data.types|data.fix", key)) {
+            orw_tune_print_key(lists, key, value);
+            command[2] = with_lists;
+        } else {
+            *word++ = orw_format(texts + (size_t)i * ORW_FORMATTED, "--set=%s=%s", key, value);
+        }
     }
-    add_switches(request, command + FIXED + keys);
+    add_switches(request, word);
+    if (fflush(lists) != 0) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
     return orw_jobs_capture(command, answer);
 }
 
@@ -148,7 +165,7 @@ static int start_run(const tune_request *request, const tune_run *run, const cha
     if (run->resumed) command[FIXED] = "--extend";
     add_switches(request, command + FIXED + run->resumed);
     if (!request->prepare) return orw_jobs_run(&(orw_jobs){command, request->jobs, request->out, false});
-    printf("orw submit '%s' --out '%s'", path, request->out);
+    printf("orw submit %s --out %s", ORW_SHELL_WORD(path), ORW_SHELL_WORD(request->out));
     for (const char **option = command + FIXED; *option; option++) printf(" %s", *option);
     putchar('\n');
     return 0;
@@ -193,13 +210,25 @@ static int tune(const tune_request *request, tune_settings *settings) {
     if (status == 0 && run.complete && run.control_left)
         orw_log("cost: at most %ld reward calls for the control, and as much time as the finished run",
                 settings->calls);
+    if (status == 0 && !run.complete && !request->prepare)
+        orw_log("log: %s/run.h5, which `orw watch %s` follows", run.folder, ORW_SHELL_WORD(request->out));
     if (status == 0) status = configure_and_run(request, settings, &run);
     if (status != 0 || request->prepare) return status;
     status = orw_tune_write_outputs(request, settings, &run);
     return status != 0 ? status : orw_cli_status(orw_tune_print_summary(request, settings, &run));
 }
 
+/* orw.tune sets ORW_CALLER, which begins with the id of its process. What we start ends with us (program/process.c). */
+static void end_with_caller(void) {
+    const char *caller = getenv("ORW_CALLER");
+    if (!caller || !*caller) return;
+    prctl(PR_SET_PDEATHSIG, SIGKILL);
+    /* It may have died already. Then it has no program, even before its own parent has collected it. */
+    if (access(ORW_FORMAT("/proc/%ld/exe", atol(caller)), F_OK) != 0 && errno == ENOENT) raise(SIGKILL);
+}
+
 int orw_cli_tune(int argc, char **argv) {
+    end_with_caller();
     tune_request request = {.jobs = orw_allocation_cores()};
     const orw_cli_option options[] = {{"--out", ORW_CLI_TEXT, &request.out, 0, 0},
                                       {"--calls", ORW_CLI_INT, &request.calls, 1, 1000000000},

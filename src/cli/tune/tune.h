@@ -57,12 +57,16 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
 orw_status orw_tune_read_keys(const char *path, orw_dictionary *keys);
 orw_status orw_tune_assign_keys(const orw_cli_texts *assignments, orw_dictionary *keys);
 orw_status orw_tune_write_keys(const char *path, const tune_settings *settings);
+void orw_tune_print_key(FILE *out, const char *name, const char *value);
 
 /* out.c: ORW_ERR_INPUT where the results would replace an input or a file of the user's, or count as data. */
 orw_status orw_tune_check_out(const tune_request *request, const tune_settings *settings);
 /* Sets *lock, which begins as -1. Without `create` nothing is written, and a new folder stays unlocked. */
 orw_status orw_tune_lock(const char *out, bool create, int *lock);
 void orw_tune_unlock(int *lock);
+
+/* sheet.c: before-after.png. */
+orw_status orw_tune_write_sheet(const char *path, const tune_run *run);
 
 /* outputs.c: the files at the top of --out. Returns an exit status, and has printed any error. */
 int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, tune_run *run);
