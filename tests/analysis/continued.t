@@ -15,6 +15,7 @@ if gnuplot -e 'set terminal pdfcairo' 2> /dev/null; then exists out/figures/tune
 is "$(od -An -tu1 -j16 -N8 out/before-after.png | xargs)" "0 0 0 135 0 0 0 76" "before-after.png has room for its labels"
 
 mkdir killing
+# shellcheck disable=SC2016 # the script's own
 printf '#!/bin/sh\n[ "$1" != grid ] || [ ! -e "%s" ] || { rm "%s"; kill -KILL $$; }\nexec "%s" "$@"\n' "$PWD/kill" "$PWD/kill" "$orw" > killing/orw
 chmod +x killing/orw
 rm -r out/figures

@@ -13,13 +13,14 @@ mkdir "it's here"
 one="it's here/seed1/run.h5" two="it's here/seed2/run.h5" three="it's here/seed3/run.h5"
 run plot column "$one" "$two" "it's here/seed4/run.h5" reward two.svg
 is "$status $(curves two.svg) $(grep -c 'seed[12]<' two.svg)" "0 2 2" "a curve for each run that has begun, under its name"
+# shellcheck disable=SC2016 # a name
 odd='$(touch ran) `touch ran` "$x" é'
 mkdir "$odd"
 cp -R "it's here/seed1" "$odd"
 run plot column "$one" "$odd/seed1/run.h5" "$two" reward odd.svg
 is "$status $(curves odd.svg) $(grep -c -e "here/seed1<" -e 'x" é/seed1<' -e '>seed2<' odd.svg)" "0 3 3" "runs of one name are told apart by a folder"
 for script in band tradeoff; do
-    run plot $script "$odd/seed1/run.h5" $([ $script = tradeoff ] || echo reward)
+    run plot $script "$odd/seed1/run.h5"
     unlike "$err" 'No such file\|not found' "$script.gp finds a run in a folder of any name"
 done
 plot column "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$one" "$odd/seed1/run.h5" reward many.svg

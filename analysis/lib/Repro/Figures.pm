@@ -30,7 +30,7 @@ sub words { return join ' ', map { '"' . tr/"\\/  /r . '"' } @_ }
 # A failure leaves NAME.error among the tables, for the report: that is written by another process.
 sub not_drawn {
     my ($at, $name, $why) = @_;
-    my $line = "not drawn: $name: " . join ' ', split ' ', $why;
+    my $line = "not drawn: $name: " . join ' ', split ' ', $why =~ s{\Q$at->{out}\E/}{}gr =~ s/\Q$at->{home}\E/analysis/gr;
     write_file("$at->{data}/$name.error", $line);
     return say_line($line);
 }
@@ -287,7 +287,7 @@ sub remove_drawn {
 sub draw_experiment {
     my ($results, $experiment, $orw, $wanted) = @_;
     my ($out, $name) = ($results->{out}, $experiment->{name});
-    my $at = { home => $results->{home}, orw => $orw, name => $name, data => $experiment->{data}, figures => "$out/figures/$name", results => "$out/$name",
+    my $at = { home => $results->{home}, out => $out, orw => $orw, name => $name, data => $experiment->{data}, figures => "$out/figures/$name", results => "$out/$name",
         has_gnuplot => is_on_path('gnuplot') };
     my @rows = declared_figures($results, $experiment);
     make_folder($at->{figures});

@@ -75,11 +75,11 @@ static orw_status take_corrections(const char *path, const char *types, const or
 static orw_status keep_confirmed_types(const orw_network *base, tune_settings *settings) {
     ORW_LOCAL(orw_dataset_destroy) orw_dataset *as_asked = NULL, *as_before = NULL;
     const orw_columns *trained = base ? orw_network_columns(base) : NULL;
-    ORW_LOCAL(orw_free) char *asked = strdup(value_of(settings, "data.types"));
-    if (!asked) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     if (!trained || open_table(settings, base, true, &as_asked) != ORW_OK) return ORW_OK;
     const char *before = orw_columns_confirmed_types(orw_tabular_of(as_asked)->columns, trained);
-    if (!before || strcmp(before, asked) == 0) return ORW_OK;
+    if (!before || strcmp(before, value_of(settings, "data.types")) == 0) return ORW_OK;
+    ORW_LOCAL(orw_free) char *asked = strdup(value_of(settings, "data.types"));
+    if (!asked) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     ORW_CALL(orw_dictionary_set(settings->keys, "data.types", "%s", before));
     const bool same = open_table(settings, base, true, &as_before) == ORW_OK &&
                       strcmp(orw_tabular_of(as_before)->columns->text, trained->text) == 0;
