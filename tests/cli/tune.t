@@ -125,7 +125,7 @@ fi
 "$orw" export --images 'photos/' sprites:1:40 2> /dev/null
 cp mine.py "it's #1.py"
 run "$orw" tune photos "it's #1.py" --out folder --prepare --set pretrain.batch=8 --set autoencoder.batch=8
-like "$out" '^orw submit .folder/tune.conf' "--prepare prints what to submit"
+like "$out" '^orw submit folder/tune.conf' "--prepare prints what to submit"
 like "$(cat folder/tune.conf)" '^data.set = folder:photos$' "a folder goes before a model of the same name"
 run "$orw" run folder/tune.conf --out folder --cost
 is "$status $(ls folder)" "0 tune.conf" "an odd file name survives in tune.conf, and nothing has run"
