@@ -8,6 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "orw/local.h"
 #include "orw/private/context.h"
 #include "orw/private/score_cache.h"
 
@@ -172,6 +173,56 @@ static orw_status find_scored_sample(const orw_reward *reward, const orw_reward_
                      reward->label, count);
 }
 
+/* Two samples that a reward scores together, and its scores of them. */
+typedef struct pair {
+    orw_scored samples;
+    double score[TRIED];
+} pair;
+
+static bool differ(double one, double other, double tolerance) {
+    if (!isfinite(one) || !isfinite(other)) return isfinite(one) != isfinite(other);
+    return fabs(one - other) > tolerance + 1e-6 * fabs(one);
+}
+
+/* A sample is scored beside its copy and beside another. Both calls have one shape, so they round alike. Noise shows
+ * between the copies, or else when the calls are repeated, which only a reward under suspicion pays for. */
+static orw_status check_independence(const orw_reward *reward, pair twins, pair mixed) {
+    enum { REPETITIONS = 8 }; /* a coin that is tossed once in a call passes them once in 65,536 times */
+    ORW_CALL(orw_reward_score(reward, NULL, &twins.samples, twins.score));
+    ORW_CALL(orw_reward_score(reward, NULL, &mixed.samples, mixed.score));
+    const double apart = fabs(mixed.score[0] - mixed.score[1]), tolerance = isfinite(apart) ? 0.02 * apart : 0;
+    if (differ(twins.score[0], twins.score[1], tolerance) || !differ(twins.score[0], mixed.score[0], tolerance))
+        return ORW_OK;
+    for (int k = 0; k < 2 * REPETITIONS; k++) {
+        const pair *first = k % 2 ? &twins : &mixed;
+        double again[TRIED];
+        ORW_CALL(orw_reward_score(reward, NULL, &first->samples, again));
+        if (differ(first->score[0], again[0], tolerance / 2)) return ORW_OK;
+    }
+    return orw_error(ORW_ERR_INPUT,
+                     "the scores of %s depend on the rest of the batch: a sample got %g beside its copy and %g beside "
+                     "another; expected a function of each sample alone. The usual cause is a network without eval()",
+                     reward->label, twins.score[0], mixed.score[0]);
+}
+
+/* Of the data's first two samples, or of two striped pictures that differ in brightness and contrast. */
+static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size_t D, const int *conditions) {
+    ORW_LOCAL(orw_free) float *x = calloc(3 * D + 1, sizeof *x); /* the first sample twice, then the second */
+    if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for a sample");
+    for (size_t k = 0; k < D; k++) {
+        x[k] = x[D + k] = trial.samples ? trial.samples[k] : 0.2f * sinf(0.7f * (float)k) - 0.3f;
+        x[2 * D + k] = trial.samples ? trial.samples[D + k] : 0.6f * sinf(0.11f * (float)k) + 0.3f;
+    }
+    return check_independence(reward, (pair){.samples = {TRIED, 0, x, conditions}},
+                              (pair){.samples = {TRIED, 0, x + D, conditions}});
+}
+
+/* A budget's samples are scored one by one, and `orw reward` measures what training refuses. */
+static bool is_trained_in_batches(const orw_reward *reward, const orw_reward_host *host) {
+    return host->config && orw_config_has(host->config, "finetune.batch") && !orw_score_cache_of(host->config) &&
+           orw_reward_piece(reward, host->config) != 1 && !orw_trial_may_fail(host);
+}
+
 orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, const char *argument) {
     orw_reward made = *kind;
     const orw_trial trial = trial_of(host);
@@ -187,7 +238,10 @@ orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, c
     if (status == ORW_OK) status = made.open(&made, host, argument);
     /* Only python: can tell a rejected sample from a mistake. */
     const bool tries = !orw_trial_may_fail(host) || strcmp(kind->name, "python") == 0;
-    if (status == ORW_OK && tries) status = score_trial(&made, host, argument, &samples, score);
+    if (status == ORW_OK && is_trained_in_batches(&made, host))
+        status = try_in_batches(&made, trial, D, samples.conditions);
+    else if (status == ORW_OK && tries)
+        status = score_trial(&made, host, argument, &samples, score);
     if (status == ORW_OK && trial.must_score && !isfinite(score[0]) && !isfinite(score[1]))
         status = find_scored_sample(&made, host, argument, D, samples.conditions);
     /* The cause may lie outside the reward's files, so the next trial must not find these failures. */

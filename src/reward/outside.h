@@ -30,7 +30,8 @@ const orw_reward_host *orw_plugin_host(const orw_reward *reward); /* of an open 
 bool orw_trial_uses_zeros(const orw_reward_host *host);           /* for lack of real samples */
 /* Is a trial made on rows of zeros, which may be no valid design? So it is on a table whose rows are not at hand. */
 bool orw_trial_may_fail(const orw_reward_host *host);
-/* Before hours of work: an open reward is to score two grey images, or two rows of the table. */
+/* Before hours of work: an open reward is to score two made-up images, or two rows of the table. If it will get
+ * batches, it scores four, and is refused where one's score depends on the others. */
 orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, const char *argument);
 
 #endif
