@@ -127,11 +127,12 @@ $(BUILD)/obj/%.o: %.cc $(BUILD)/flags
 $(BUILD)/include/orw_optional.h: FORCE
 	@mkdir -p $(@D)
 	@line='#define ORW_HAS_SENTENCEPIECE $(if $(filter yes,$(SENTENCEPIECE)),1,0)'; echo "$$line" | cmp -s - $@ || echo "$$line" > $@
-# The programs carry the adapter of python: rewards, as bytes; building them needs no Python.
-$(BUILD)/include/orw_adapter.h: python/orw/adapter.py
+# The programs carry the worker of python: rewards, as bytes; building them needs no Python. Form feeds separate names and sources.
+WORKER := errors loading signature samples scores serve
+$(BUILD)/include/orw_worker.h: $(WORKER:%=python/orw/worker/%.py)
 	@mkdir -p $(@D)
-	@od -A n -v -t u1 $< | sed 's/[0-9][0-9]*/&,/g' > $@
-$(BUILD)/obj/src/reward/python.o: $(BUILD)/include/orw_adapter.h
+	@for name in $(WORKER); do printf '\f%s\f' $$name; cat python/orw/worker/$$name.py; done | od -A n -v -t u1 | sed 's/[0-9][0-9]*/&,/g' > $@
+$(BUILD)/obj/src/reward/python.o: $(BUILD)/include/orw_worker.h
 $(BUILD)/obj/src/encoder/text/pieces_absent.o: $(BUILD)/include/orw_optional.h
 
 # Loops over all parameters or all pixels of a batch: in vectors they make the same bits in less than half the time.

@@ -15,7 +15,7 @@ import pandas as pd
 import xxhash
 from numpy.typing import NDArray
 
-from .adapter import as_frame
+from .worker.samples import as_frame
 
 SEAL_BYTES = 512
 SEAL = re.compile(rb"orw ([a-z]+) file, sealed\nbytes (\d+)\nxxh64 ([0-9a-f]{16})\n")

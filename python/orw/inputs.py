@@ -16,10 +16,10 @@ from collections.abc import Callable, Iterator
 from pathlib import Path
 from types import ModuleType
 
-from .adapter import image_type
 from .frames import Schema
 from .parts import Parts, digest
 from .program import TuneError
+from .worker.signature import image_type
 
 HEADING = '"""Written by orw.tune: the function that it was given, pickled."""\n'
 # The program compares the parts and the modules with those of earlier calls (src/reward/python.c).

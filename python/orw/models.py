@@ -13,10 +13,10 @@ from typing import TYPE_CHECKING, Any, Protocol
 
 import numpy as np
 
-from .adapter import as_pillow
 from .hub import check_network, locate
 from .inputs import image_reward, writing_inputs
 from .program import Program, TuneError, tune_options, with_arguments
+from .worker.samples import as_pillow
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline

@@ -10,7 +10,7 @@ die() {
     echo "python.sh: $*" >&2
     exit 2
 }
-wanted=$({ realpath -m "$where"; grep '^version:' "$root/CITATION.cff"; cat "$root/pyproject.toml" "$root"/python/orw/*.py; } | cksum)
+wanted=$({ realpath -m "$where"; grep '^version:' "$root/CITATION.cff"; cat "$root/pyproject.toml" "$root"/python/orw/*.py "$root"/python/orw/*/*.py; } | cksum)
 if [ "$wanted" = "$(cat "$where/installed" 2> /dev/null)" ] && "$where/bin/python" -I -c 'import numpy' 2> /dev/null; then exit; fi
 rm -f "$where/installed"
 python3 -m venv "$where" || die "$where: no virtual environment was made, expected python3 with venv (Debian: python3-venv)"

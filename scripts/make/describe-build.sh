@@ -51,8 +51,8 @@ if [ "${1:-}" = --version ]; then
     exit
 fi
 
-# The library carries the adapter of python: rewards.
-built_with() { echo Makefile; [ ! -f python/orw/adapter.py ] || echo python/orw/adapter.py; }
+# The library carries the worker of python: rewards.
+built_with() { echo Makefile; find python/orw/worker -name '*.py' 2> /dev/null | sort; }
 
 library=$({ sources include src; built_with; } | digest)
 printf '#define ORW_VERSION "%s"\n' "$(text "$version")"

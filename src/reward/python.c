@@ -1,5 +1,5 @@
 /* python.c - python:FILE.py[:FUNCTION], a plain function from a NumPy batch to a number for each sample. The
- * interpreter is sent python/orw/adapter.py, which this file holds as text, so nothing needs to be installed or found.
+ * interpreter is sent python/orw/worker, which this file holds as text, so nothing needs to be installed or found.
  */
 #include <ctype.h>
 #include <errno.h>
@@ -23,7 +23,7 @@ const orw_option orw_python_options[] = {
     {.key = NULL}};
 
 static const unsigned char adapter[] = {
-#include "orw_adapter.h"
+#include "orw_worker.h"
     0};
 
 enum { MOST_LISTED = 120 };
@@ -31,7 +31,7 @@ _Static_assert(5 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's argume
 
 /* The texts of the words behind the interpreter's. */
 typedef struct arguments {
-    char start[768], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[48];
+    char start[2048], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[48];
     char listed[][ORW_PATH]; /* the preamble follows them */
 } arguments;
 
@@ -80,10 +80,17 @@ static const char *interpreter_of(const orw_config *config) {
 static void write_start(const orw_config *config, arguments *into) {
     const char *prepare = "import sys; sys.path[:] = filter(None, sys.path)";
     const char *serve =
-        ORW_FORMAT("exec(compile(sys.stdin.buffer.read(%zu), 'orw.adapter', 'exec'))", sizeof adapter - 1);
+        ORW_FORMAT("_, *_texts = sys.stdin.buffer.read(%zu).decode().split(chr(12))\n"
+                   "sys.modules['orw_worker'] = type(sys)('orw_worker')\n"
+                   "for _name, _source in zip(_texts[::2], _texts[1::2]):\n"
+                   "    _module = sys.modules['orw_worker.' + _name] = type(sys)('orw_worker.' + _name)\n"
+                   "    _module.__package__ = 'orw_worker'\n"
+                   "    exec(compile(_source, _module.__name__, 'exec'), vars(_module))\n"
+                   "_module.main(*sys.argv[1:])",
+                   sizeof adapter - 1);
     orw_append(into->start, sizeof into->start, "%s; ", prepare);
     if (strcmp(interpreter_of(config), orw_python_options[0].preset) == 0)
-        orw_append(into->start, sizeof into->start, "_start = \"%s; %s\"\n%s", prepare, serve, fallback);
+        orw_append(into->start, sizeof into->start, "_start = \"\"\"%s; %s\"\"\"\n%s", prepare, serve, fallback);
     orw_append(into->start, sizeof into->start, "%s", serve);
 }
 

@@ -39,7 +39,7 @@ def strength(designs):
 
 
 for spellings, expected in ({"402": "0402", "3": "3"}, ["0402", "3"]), ({"402": "402.0", "3": "3.0"}, [402, 3]):
-    assert repr(orw.adapter.as_spelt([402.0, 3.0], spellings)) == repr(expected)
+    assert repr(orw.worker.samples.as_spelt([402.0, 3.0], spellings)) == repr(expected)
 
 best = orw.tune(FRAME.assign(serial=[str(10001 + 3 * i) for i in range(ROWS)]), strength, calls=50, out="frames", jobs=1, quiet=True,
                 fix={0: (0.25, None), "mixed": [1, "1", "#1 ", None, True, "a\nb"]},

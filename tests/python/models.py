@@ -18,7 +18,7 @@ import PIL.Image
 from PIL.Image import Image
 
 import orw
-from orw.adapter import PILLOW, TENSOR, image_type
+from orw.worker.signature import PILLOW, TENSOR, image_type
 
 MODEL = Path(os.environ["ORW_ROOT"], "tests/diffusion/noise")
 TINY = {"finetune.batch": 4, "finetune.minibatch": 4, "finetune.rounds": 2, "finetune.updates_per_round": 1, "evaluate.count": 4, "solver.steps": 2,

@@ -13,7 +13,8 @@ import h5py
 import numpy as np
 import orw
 import pandas as pd
-from orw import adapter, files
+from orw import files
+from orw.worker import errors, scores, signature
 from orw.__main__ import main
 from tensorboard.backend.event_processing import plugin_event_accumulator
 from tensorboard.backend.event_processing.event_multiplexer import EventMultiplexer
@@ -119,12 +120,12 @@ class Adapter(unittest.TestCase):
     def test_results_that_are_refused(self):
         for words, found in [("None", None), ("a list of text", ["1", "2"]), ("3 numbers", [1, 2, 3]), ("an array of shape (1, 2)", np.ones((1, 2))),
                              ("a list of complex numbers", [1j, 2]), ("a dict", {0: 1, 1: 2})]:
-            self.assertRaisesRegex(adapter.Refusal, re.escape(f"f returned {words} for 2 samples"), adapter.as_scores, found, 2, "f")
+            self.assertRaisesRegex(errors.Refusal, re.escape(f"f returned {words} for 2 samples"), scores.as_scores, found, 2, "f")
 
     def test_failures_among_arrays(self):
         found = [np.array([1]), np.nan, [[2.0]], None, [None], pd.Series([3], index=[9]), pd.NA, np.ma.masked, np.ma.masked_all(1), np.float32(4)]
-        np.testing.assert_array_equal(adapter.as_scores(found, 10, "f"), np.array([1, None, 2, None, None, 3, None, None, None, 4], float))
-        self.assertRaises(adapter.Refusal, adapter.as_scores, [np.ones(2), np.nan], 2, "f")
+        np.testing.assert_array_equal(scores.as_scores(found, 10, "f"), np.array([1, None, 2, None, None, 3, None, None, None, 4], float))
+        self.assertRaises(errors.Refusal, scores.as_scores, [np.ones(2), np.nan], 2, "f")
 
     def test_reading_needs_no_module_of_unix(self):
         with mock.patch.dict(sys.modules, dict.fromkeys(["fcntl", "termios", "pty", "resource"])):
@@ -133,7 +134,7 @@ class Adapter(unittest.TestCase):
             self.assertFalse(importlib.import_module("orw").runs("results").empty)
 
     def test_other_arguments(self):
-        self.assertRaisesRegex(adapter.Refusal, re.escape("found f(x, y), expected f(samples)"), adapter.takes_captions, lambda x, y: 0, "f", False)
+        self.assertRaisesRegex(errors.Refusal, re.escape("found f(x, y), expected f(samples)"), signature.takes_captions, lambda x, y: 0, "f", False)
 
 
 unittest.main()

@@ -3,8 +3,8 @@
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
 has_python orw tensorboard || skip_all "the Python package is not installed: scripts/dev/python.sh does that"
-python3 -c 'import importlib.metadata as m; print(m.version("orw"), *(f for f in m.files("orw") if f.name in ("py.typed", "adapter.py")))' > installed
-is "$(cat installed)" "$(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff") orw/adapter.py orw/py.typed" "pip has installed it, typed, in the suite's version"
+python3 -c 'import importlib.metadata as m; print(m.version("orw"), *(f for f in m.files("orw") if f.name in ("py.typed", "serve.py")))' > installed
+is "$(cat installed)" "$(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff") orw/py.typed orw/worker/serve.py" "pip has installed it, typed, in the suite's version"
 
 train() { "$BUILD/bin/finetune" "$ORW_ROOT/tests/released/1/tiny.conf" --out results --set finetune.rounds=3 --set evaluate.every=2 "$@" 2> log; }
 train --set sweep.tau=1,2.5 --set pretrain.updates=1
