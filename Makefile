@@ -128,7 +128,7 @@ $(BUILD)/include/orw_optional.h: FORCE
 	@mkdir -p $(@D)
 	@line='#define ORW_HAS_SENTENCEPIECE $(if $(filter yes,$(SENTENCEPIECE)),1,0)'; echo "$$line" | cmp -s - $@ || echo "$$line" > $@
 # The programs carry the worker of python: rewards, as bytes; building them needs no Python. Form feeds separate names and sources.
-WORKER := errors loading signature samples scores serve
+WORKER := errors loading reads signature samples scores serve
 $(BUILD)/include/orw_worker.h: $(WORKER:%=python/orw/worker/%.py)
 	@mkdir -p $(@D)
 	@for name in $(WORKER); do printf '\f%s\f' $$name; cat python/orw/worker/$$name.py; done | od -A n -v -t u1 | sed 's/[0-9][0-9]*/&,/g' > $@

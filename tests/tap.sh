@@ -14,6 +14,7 @@
 #   skip_all REASON                  none can: ends the script
 #   needs PROGRAM...                 the same unless all of them are installed
 #   has_python MODULE...             does python3 import them? That of scripts/dev/python.sh is put first on the PATH
+#   has_torch MODULE...              does $torch_python, that of scripts/dev/oracles.sh, import them and PyTorch?
 #   svg_only                         from here on gnuplot lacks cairo, which saves the time of PNG and PDF
 #   tiny_sprites DRIVER              prints the name of its smoke profile with few, small sprites and a U-Net of one level
 #   no_mpi_daemon                    programs without a launcher start faster; only for scripts that run one at a time
@@ -106,6 +107,11 @@ needs() {
 has_python() {
     PATH=${ORW_VENV:-$ORW_ROOT/build/python}/bin:$PATH
     python3 -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' "$@" 2> /dev/null
+}
+
+has_torch() {
+    torch_python=${ORW_PYTHON:-$BUILD/oracles/bin/python}
+    "$torch_python" -c 'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))' torch "$@" 2> /dev/null
 }
 
 svg_only() {

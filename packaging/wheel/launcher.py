@@ -29,7 +29,9 @@ def environment() -> dict[str, str]:
     if sys.prefix != sys.base_prefix:
         first.append(os.path.dirname(sys.executable))
     path = os.pathsep.join([*dict.fromkeys(first), os.environ.get("PATH", os.defpath)])
-    return {**(ONE_NODE | NO_FILES if IS_BUNDLED else {}), **os.environ, "PATH": path}
+    own = {name: value for name, value in (ONE_NODE | NO_FILES).items() if IS_BUNDLED and name not in os.environ}
+    listed = {"ORW_MPI_SETTINGS": " ".join(own)} if own else {}  # rewards, which may use another MPI, do not inherit these
+    return {**os.environ, **own, **listed, "PATH": path}
 
 
 def main() -> int:

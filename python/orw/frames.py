@@ -1,12 +1,8 @@
-"""A pandas table on its way to the program and back. The program knows texts and float32; a function gets the table's own labels and values.
-
-Its code is pickled with the function, so this module imports nothing from its package.
-"""
+"""A pandas table on its way to the program and back. The program knows texts and float32; a function gets the table's own labels and values."""
 from __future__ import annotations
 
 import csv
 import re
-import sys
 import unicodedata
 from collections.abc import Collection, Hashable, Mapping
 from pathlib import Path
@@ -181,13 +177,3 @@ class Schema:
         table = pd.read_csv(path, dtype=str, keep_default_na=False).rename(columns=without_guard)
         results = 2 if table.columns[-1].rstrip("_") == "from_table" else 1
         return self.restore(table, list(table.columns[:-results]))
-
-    def pickled_restore(self) -> bytes:
-        """`restore` for a process that may not find this package."""
-        import cloudpickle
-
-        cloudpickle.register_pickle_by_value(sys.modules[__name__])
-        try:
-            return bytes(cloudpickle.dumps(self.restore))
-        finally:
-            cloudpickle.unregister_pickle_by_value(sys.modules[__name__])

@@ -2,15 +2,33 @@
 random ids of classes, the order of sets, and the names and line numbers of files and notebook cells."""
 from __future__ import annotations
 
+import concurrent.futures
+import contextlib
+import ctypes
 import dis
 import hashlib
+import io
+import multiprocessing.connection
+import multiprocessing.pool
+import os
+import random
+import secrets
+import socket
+import subprocess
 import sys
-from collections.abc import Iterator, Mapping
+import threading
+from collections.abc import Iterator
 from types import CodeType, FunctionType, ModuleType
 from typing import Any
 
 import numpy as np
 
+from .worker.reads import OPENED_UNSEEN, is_installed, module_files, sha256
+
+# A fork would share these with its parent, or lack their threads.
+LIVE = (concurrent.futures.Executor, multiprocessing.pool.Pool, multiprocessing.process.BaseProcess, multiprocessing.connection.Connection,
+        socket.socket, subprocess.Popen, threading.Thread, io.IOBase)
+GENERATORS = (random.Random, np.random.Generator, np.random.RandomState)
 # Python sets or fills these by itself.
 INCIDENTAL = {"__dict__", "__weakref__", "__doc__", "__module__", "__slotnames__", "__firstlineno__", "__static_attributes__", "_abc_impl"}
 
@@ -27,6 +45,10 @@ def is_importable(value: Any) -> bool:
     return found is value
 
 
+def is_own(module: str) -> bool:
+    return module != "__main__" and bool(module_files([module]))
+
+
 def instructions(code: CodeType) -> Iterator[dis.Instruction]:
     yield from dis.get_instructions(code)
     for constant in code.co_consts:
@@ -34,21 +56,49 @@ def instructions(code: CodeType) -> Iterator[dis.Instruction]:
             yield from instructions(constant)
 
 
-class Parts:
-    """`digests` has the function and each global variable that it uses, directly or not. `modules` has those that it needs.
-    `reducers` maps types to functions, as a pickler's dispatch_table does."""
+class Definition:
+    """Stands for the code of a function or class, where its name would do for a pickle."""
 
-    def __init__(self, function: object, reducers: Mapping[type, Any]) -> None:
-        self.digests: dict[str, str] = {}
-        self.modules: set[str] = set()
-        self.reducers = reducers
+    def __init__(self, of: object) -> None:
+        self.of = of
+
+
+class Parts:
+    """`digests` has the function and each global variable that it uses, directly or not. It has only the names of what can be imported from
+    `modules`. `variables` follows those names into the user's own modules, since a script may have changed them.
+
+    `libraries` has the packages that were met, `live` the classes of LIVE objects, and `files` the texts that may name a file."""
+
+    def __init__(self, function: object) -> None:
+        import cloudpickle  # reading results does not need it
+
+        self.reducers = cloudpickle.CloudPickler.dispatch_table
+        self.live: set[str] = set()
+        self.files: set[str] = set()
         self.seen: dict[int, tuple[object, str]] = {}  # holds each object, so that its id is not used again
-        self.variables: set[tuple[int, str]] = set()
+        self.named: set[tuple[int, str]] = set()
+        self.met: set[str] = set()  # modules
+        self.postponed: list[tuple[str, object]] = []
         self.pending: list[tuple[str, object]] = [("the function", function)]
+        self.within_modules = False
+        self.digests = self.take_pending()
+        self.modules = set(self.met)
+        self.within_modules, self.pending = True, self.postponed
+        self.variables = self.take_pending()
+        self.libraries = {name.partition(".")[0] for name in self.met}
+
+    def take_pending(self) -> dict[str, str]:
+        digests: dict[str, str] = {}
         for name, value in self.pending:  # which grows
-            self.digests[name] = digest(self.digests.get(name), self.digest_of(value))
+            try:
+                digests[name] = digest(digests.get(name), self.digest_of(value))
+            except RecursionError:  # it cannot be compared, and so counts as changed
+                digests[name] = secrets.token_hex(16)
+        return digests
 
     def digest_of(self, value: Any) -> str:
+        if type(value) is str and value.endswith(OPENED_UNSEEN):
+            self.files.add(value)
         if value is None or type(value) in (bool, int, float, complex, str):
             return digest(hex(value) if type(value) is int else value, type(value).__name__)
         if type(value) in (bytes, bytearray):
@@ -66,41 +116,61 @@ class Parts:
         if type(value) in (set, frozenset):
             return [*sorted(map(self.digest_of, value))]
         if isinstance(value, ModuleType):
-            self.modules.add(value.__name__)
+            self.met.add(value.__name__)
             return [value.__name__]
         if isinstance(value, CodeType):
             return [value.co_code, value.co_consts, value.co_names, value.co_varnames, value.co_freevars, value.co_argcount,
                     value.co_kwonlyargcount, getattr(value, "co_exceptiontable", None)]
         if isinstance(value, (FunctionType, type)) and (is_importable(value) or isinstance(value, type) and value.__module__ == "builtins"):
-            self.modules.add(value.__module__)
-            return [value.__module__, value.__qualname__]
-        if isinstance(value, FunctionType):
-            return self.function_contents(value)
+            return self.name_of(value, value.__module__, value.__qualname__)
+        return self.definition(value) if isinstance(value, (FunctionType, type)) else self.object_contents(value)
+
+    def name_of(self, value: Any, module: str, name: str) -> list[object]:
+        self.met.add(module)
+        if is_own(module):
+            self.postponed.append((f"{module}.{name}", Definition(value)))
+        return [module, name]
+
+    def definition(self, value: Any) -> list[object]:
         if isinstance(value, type):
             return [value.__name__, value.__bases__, {name: vars(value)[name] for name in sorted(vars(value)) if name not in INCIDENTAL}]
-        return self.object_contents(value)
-
-    def function_contents(self, function: FunctionType) -> list[object]:
+        if not isinstance(value, FunctionType):  # such as a function behind a cache
+            return [getattr(value, "__wrapped__", None)]
         imported = ""
-        steps = list(instructions(function.__code__))
-        attributes = {step.argval for step in steps if step.opname in ("LOAD_ATTR", "LOAD_METHOD")}
+        steps = list(instructions(value.__code__))
+        attributes = {step.argval for step in steps if step.opname in ("LOAD_ATTR", "LOAD_METHOD", "IMPORT_FROM")}
         for step in steps:
             if step.opname == "IMPORT_NAME":
-                self.modules.add(imported := step.argval)
+                self.met.add(imported := step.argval)
+                self.add_attributes(sys.modules.get(imported), attributes)
             elif step.opname == "IMPORT_FROM":
-                self.modules.add(f"{imported}.{step.argval}")
-            elif step.opname in ("LOAD_GLOBAL", "LOAD_NAME") and step.argval in function.__globals__:
-                self.add_variable(function.__globals__, step.argval, attributes)
-        return [function.__code__, function.__defaults__, function.__kwdefaults__, function.__closure__, vars(function)]
+                self.met.add(f"{imported}.{step.argval}")
+            elif step.opname in ("LOAD_GLOBAL", "LOAD_NAME") and step.argval in value.__globals__:
+                self.add_variable(value.__globals__, step.argval, attributes)
+        for cell in value.__closure__ or ():
+            with contextlib.suppress(ValueError):  # it is empty
+                self.add_attributes(cell.cell_contents, attributes)
+        return [value.__code__, value.__defaults__, value.__kwdefaults__, value.__closure__, vars(value)]
 
     def add_variable(self, scope: dict[str, Any], name: str, attributes: set[str]) -> None:
-        value = scope[name]
+        value, module = scope[name], scope.get("__name__", "__main__")
         if isinstance(value, ModuleType):  # a package need not import the submodules that the function uses
             prefix = value.__name__ + "."
-            self.modules.update(other for other in list(sys.modules) if other.startswith(prefix) and other.rpartition(".")[2] in attributes)
-        if (id(scope), name) not in self.variables and name != "__file__":
-            self.variables.add((id(scope), name))
-            self.pending.append((name, value))
+            self.met.update(other for other in list(sys.modules) if other.startswith(prefix) and other.rpartition(".")[2] in attributes)
+            self.add_attributes(value, attributes)
+        if (id(scope), name) not in self.named and name != "__file__":
+            self.named.add((id(scope), name))
+            self.pending.append((f"{module}.{name}" if self.within_modules and module != "__main__" else name, value))
+
+    def add_attributes(self, module: object, attributes: set[str]) -> None:
+        """The variables of a module of the user's that a function may use, as in `goal.TARGET`."""
+        if not isinstance(module, ModuleType) or not is_own(module.__name__):
+            return
+        for name in sorted(attributes & vars(module).keys() - {"__file__"}):
+            if (id(module), name) not in self.named:
+                self.named.add((id(module), name))
+                self.postponed.append((f"{module.__name__}.{name}", vars(module)[name]))
+            self.add_attributes(vars(module)[name], attributes - {name})
 
     def object_contents(self, value: Any) -> list[object]:
         if type(value) is np.ndarray and value.dtype.names:  # the padding between fields is not initialised
@@ -108,9 +178,23 @@ class Parts:
         if isinstance(value, getattr(sys.modules.get("torch"), "Tensor", ())):  # its pickle has an address
             flat = value.detach().cpu().to_dense().contiguous().reshape(-1)  # a network's weights are hashed without a copy
             return [str(value.dtype), tuple(value.shape), hashlib.sha256(flat.view(sys.modules["torch"].uint8).numpy()).hexdigest()]
+        if isinstance(value, Definition):
+            return self.definition(value.of)
+        if isinstance(value, ctypes.CDLL):  # it has addresses
+            return [sha256(value._name) if os.path.isfile(str(value._name)) and not is_installed(value._name) else value._name]
+        if value is os.environ or value is sys.stdout or value is sys.stderr or self.within_modules and isinstance(value, GENERATORS):
+            return []
+        if isinstance(value, LIVE) and not isinstance(value, (io.StringIO, io.BytesIO)) or type(value).__module__ == "sqlite3":
+            self.live.add(f"an object of {type(value).__name__}")
+            return []
         reducer = self.reducers.get(type(value))
-        reduced = reducer(value) if reducer else value.__reduce_ex__(4)
+        try:
+            reduced = reducer(value) if reducer else value.__reduce_ex__(4)
+        except RecursionError:
+            raise
+        except Exception:  # a lock, or an object of compiled code that does not tell its state
+            self.met.add(type(value).__module__)
+            return []
         if isinstance(reduced, str):
-            self.modules.add(module := getattr(value, "__module__", None) or "builtins")
-            return [module, reduced]
+            return self.name_of(value, getattr(value, "__module__", None) or "builtins", reduced)
         return [list(item) if isinstance(item, Iterator) else item for item in reduced]

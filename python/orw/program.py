@@ -7,17 +7,22 @@ import importlib.metadata
 import json
 import os
 import re
+import select
 import shlex
 import shutil
 import signal
 import subprocess
 import sys
 import tempfile
-from collections.abc import Mapping, Sequence
+import threading
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
+from .caller import ONE_THREAD, Caller
 from .progress import Console
+
+FUNCTION_PREFIX = r'(reward: )?python:"[^"]*inputs/function\.py": '  # the user knows nothing of that file
 
 
 class TuneError(RuntimeError):
@@ -49,13 +54,6 @@ def remedy() -> str:
     return f"pip could not compile it ({found['reason']}). When that is mended, this command adds it: {again}"
 
 
-def search_path() -> list[str]:
-    """sys.path, and then the folders of packages that are installed as editable, which may not be in it."""
-    files = [str(getattr(module, "__dict__", {}).get("__file__")) for name, module in list(sys.modules.items()) if "." not in name]
-    packages = [Path(file).parents[1] for file in files if file.endswith("/__init__.py") and "-packages/" not in file]
-    return list(dict.fromkeys(os.path.abspath(str(folder)) for folder in (*sys.path, *packages)))
-
-
 def tune_options(settings: Mapping[str, object], **options: object) -> list[str]:
     """Arguments of orw.tune as options of `orw tune`. None and False give no option."""
     keys: dict[str, object] = {"python.interpreter": sys.executable, **settings}
@@ -66,9 +64,49 @@ def tune_options(settings: Mapping[str, object], **options: object) -> list[str]
 
 def with_arguments(message: str) -> str:
     """Names the arguments of `tune` in place of the program's options."""
+    message = re.sub(FUNCTION_PREFIX, "", message)
     message = re.sub(r"--(keep-scores|allow-change|minimise|control)\b", lambda option: f"`{option[1].replace('-', '_')}=True`", message)
     message = re.sub(r"--(out|calls|fix|drop|scores|alpha|seed|jobs)\b", r"`\1`", message)
     return re.sub(r"--(type|set)\b", lambda option: "`types`" if option[1] == "type" else "`settings`", message)
+
+
+class Terminated(BaseException):
+    pass
+
+
+@contextlib.contextmanager
+def ending_later() -> Iterator[None]:
+    """The program ends with this process. So a batch system's signal, which would end it at once, first lets the program write a checkpoint."""
+    def raise_terminated(number: int, _: object) -> None:
+        for one in numbers:  # they come repeatedly
+            signal.signal(one, signal.SIG_IGN if one == signal.SIGUSR1 else signal.SIG_DFL)
+        raise Terminated(number)
+
+    is_main = threading.current_thread() is threading.main_thread()
+    numbers = [number for number in (signal.SIGTERM, signal.SIGUSR1) if is_main and signal.getsignal(number) == signal.SIG_DFL]
+    with contextlib.ExitStack() as undo:
+        for number in numbers:
+            undo.callback(signal.signal, number, signal.signal(number, raise_terminated))
+        try:
+            yield
+        except Terminated as terminated:
+            undo.close()
+            signal.raise_signal(terminated.args[0])
+
+
+def attend(process: subprocess.Popen[bytes], console: Console, show: Callable[[str], None], caller: Caller | None) -> None:
+    """Hands each finished line to `show` and lets the caller answer, until the process has ended."""
+    while True:
+        ended, poll = process.poll() is not None, select.poll()
+        for descriptor in (console.source, *(caller.descriptors() if caller and not ended else ())):
+            poll.register(descriptor, select.POLLIN)
+        ready = [descriptor for descriptor, _ in poll.poll(20)]
+        if console.source in ready:
+            console.read(show)
+        elif ended:
+            return console.finish(show)
+        if caller:
+            caller.attend(ready)
 
 
 @dataclass(frozen=True)
@@ -92,7 +130,7 @@ class Program:
                 return Program(found, dict(os.environ))
         raise TuneError(f"the program {names[0]} was not found. {remedy()}")
 
-    def run(self, arguments: Sequence[str], quiet: bool, **variables: str) -> str:
+    def run(self, arguments: Sequence[str], quiet: bool, caller: Caller | None = None) -> str:
         """Shows the program's messages, or only its warnings if `quiet`. Returns its standard output, which is shown last."""
         errors = []
 
@@ -102,18 +140,20 @@ class Program:
             elif line.startswith("warning: "):
                 console.print(with_arguments(line))
             elif not quiet:
-                console.print(line)
+                console.print(re.sub(FUNCTION_PREFIX, "", line))
 
-        environment = {**self.environment, "ORW_PYTHON_PATH": os.pathsep.join(search_path()), **variables}
+        environment = {**self.environment, **({**ONE_THREAD, "ORW_CALLER": caller.name} if caller else {})}
         with tempfile.TemporaryFile("w+", errors="replace") as output, contextlib.closing(Console(progress=not quiet)) as console:
-            with subprocess.Popen([self.path, *arguments], env=environment, stdout=output, stderr=console.sink) as process:
+            with ending_later(), subprocess.Popen([self.path, *arguments], env=environment, stdout=output, stderr=console.sink) as process:
                 try:
-                    console.follow(process, show)
+                    attend(process, console, show, caller)
                 except BaseException:  # also a caller's time limit, or a closed sys.stdout
                     # An interrupt may have reached the program too, and a SIGTERM after it would end it without a checkpoint.
                     process.send_signal(signal.SIGUSR1)
-                    console.follow(process, show)
+                    attend(process, console, show, caller)
                     raise
+                finally:
+                    process.kill()  # after a second interrupt, nobody would answer it
             output.seek(0)
             text = output.read()
         if process.returncode:

@@ -3,9 +3,7 @@ from __future__ import annotations
 
 import contextlib
 import os
-import select
 import shutil
-import subprocess
 import sys
 from collections.abc import Callable
 
@@ -41,21 +39,16 @@ class Console:
         self.rewrite("")
         print(line, flush=True)
 
-    def follow(self, process: subprocess.Popen[bytes], show: Callable[[str], None]) -> None:
-        """Hands each finished line to `show`, until the process has ended."""
-        poll = select.poll()
-        poll.register(self.source, select.POLLIN)
-        while True:
-            ended = process.poll() is not None
-            if poll.poll(100):
-                *lines, self.pending = (self.pending + os.read(self.source, 1 << 16)).split(b"\n")
-                for line in lines:
-                    show(line.rpartition(ERASE)[2].decode(errors="replace").rstrip("\r"))
-                if ERASE in self.pending:
-                    self.pending = self.pending[self.pending.rindex(ERASE) :]
-                    self.rewrite(self.pending[len(ERASE) :].decode(errors="replace"))
-            elif ended:
-                break
+    def read(self, show: Callable[[str], None]) -> None:
+        """Hands each finished line to `show`."""
+        *lines, self.pending = (self.pending + os.read(self.source, 1 << 16)).split(b"\n")
+        for line in lines:
+            show(line.rpartition(ERASE)[2].decode(errors="replace").rstrip("\r"))
+        if ERASE in self.pending:
+            self.pending = self.pending[self.pending.rindex(ERASE) :]
+            self.rewrite(self.pending[len(ERASE) :].decode(errors="replace"))
+
+    def finish(self, show: Callable[[str], None]) -> None:
         if self.pending and ERASE not in self.pending:
             show(self.pending.decode(errors="replace"))
 

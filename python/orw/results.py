@@ -75,6 +75,8 @@ def read_runs(results: str | os.PathLike[str]) -> list[Run]:
 
 def is_stale(run: Run, others: dict[Path, Run]) -> bool:
     """Whether it comes from other data, models or rewards than the evaluation of the base model beside it."""
+    if run.provenance.get("run.method", "none") == "none":  # such an evaluation itself
+        return False
     folder = run.folder.parent / run.provenance.get("run.reference", "base")
     try:
         base = others.get(folder) or read_run(folder)

@@ -8,9 +8,13 @@ from pathlib import Path
 
 import pandas as pd
 
+from .caller import Caller
 from .frames import Schema
-from .inputs import is_stored_without_parts, table_reward, writing_inputs
+from .function import Function
+from .inputs import TABLE, replacing, write_function, writing_inputs
+from .migrate import is_function_of_0_4
 from .program import Program, tune_options
+from .tuned import detach_results
 
 
 def quoted(value: object) -> str:
@@ -34,21 +38,28 @@ def tune_table(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], 
                out: str | os.PathLike[str] = "results/tune", minimise: bool = False, fix: Mapping[str, object] | None = None,
                types: Mapping[str, str] | None = None, scores: str | None = None, alpha: float | None = None, seed: int = 1,
                jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
-               drop: Sequence[str] = (), keep_scores: bool = False, allow_change: bool = False) -> pd.DataFrame:
+               drop: Sequence[str] = (), keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None) -> pd.DataFrame:
     if not isinstance(frame, pd.DataFrame) or not callable(function):
         raise TypeError(f"found {type(frame).__name__} and {type(function).__name__}, expected a DataFrame and a function")
     schema = Schema(frame, types or {})
-    program, module = Program.find(), table_reward(function, schema)
+    folder = Path(out).expanduser()
+
+    def adapted(table: pd.DataFrame) -> object:
+        return function(schema.restore(table))
+
+    program, reward = Program.find(), Function(function, adapted)
     for warning in schema.warnings():
         print(warning)
-    options = tune_options({"data.header": 1, "data.decimal": "point", **(settings or {})}, out=os.fspath(out), calls=calls, scores=scores,
+    keep_scores = keep_scores or not schema.has_numbers_among_texts() and is_function_of_0_4(folder / "inputs", function)
+    options = tune_options({"data.header": 1, "data.decimal": "point", **(settings or {})}, out=folder, calls=calls, scores=scores,
                            alpha=alpha, seed=seed, jobs=jobs, minimise=bool(minimise), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
+    options += [*column_options(schema, fix or {}), *(f"--drop={column}" for column in ([drop] if isinstance(drop, str) else drop))]
     with contextlib.ExitStack() as call:
-        with writing_inputs(Path(out), call) as inputs:
-            # The file of 0.4.0 stays, since its scores are known by it.
-            if schema.has_numbers_among_texts() or not is_stored_without_parts(inputs / "pickled_reward.py", module):
-                (inputs / "pickled_reward.py").write_text(module, encoding="utf-8")
-            schema.write(frame, inputs / "table.csv")
-        program.run(["tune", f"table:{inputs / 'table.csv'}", f'python:"{inputs / "pickled_reward.py"}"', *options,
-                     *column_options(schema, fix or {}), *(f"--drop={column}" for column in ([drop] if isinstance(drop, str) else drop))], quiet)
-        return schema.read_best(Path(out) / "best.csv")
+        with writing_inputs(folder, call) as inputs:
+            detach_results(folder)
+            spelling = write_function(inputs, reward.source())
+            with replacing(inputs / TABLE) as path:
+                schema.write(frame, path)
+        caller = call.enter_context(contextlib.closing(Caller.choose(reward.serve, reward.against_forks(), fork, quiet)))
+        program.run(["tune", f"table:{inputs / TABLE}", spelling, *options], quiet, caller)
+    return schema.read_best(folder / "best.csv")

@@ -7,9 +7,10 @@ from typing import Any, overload
 
 import pandas as pd
 
-from .models import Pipeline, TuneResult, tune_model
+from .models import Pipeline, tune_model
 from .program import TuneError
 from .tables import tune_table
+from .tuned import TuneResult
 
 __all__ = ["TuneError", "TuneResult", "tune"]
 
@@ -18,7 +19,7 @@ __all__ = ["TuneError", "TuneResult", "tune"]
 def tune(model: str | os.PathLike[str] | Pipeline, reward: Callable[..., object] | str, calls: int | None = None, *,
          out: str | os.PathLike[str] = "results/tune", minimise: bool = False, alpha: float | None = None, control: bool = False,
          seed: int = 1, jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
-         keep_scores: bool = False, allow_change: bool = False) -> TuneResult: ...
+         keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None) -> TuneResult: ...
 
 
 @overload
@@ -26,7 +27,7 @@ def tune(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], calls:
          out: str | os.PathLike[str] = "results/tune", minimise: bool = False, fix: Mapping[str, object] | None = None,
          types: Mapping[str, str] | None = None, scores: str | None = None, alpha: float | None = None, seed: int = 1,
          jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
-         drop: Sequence[str] = (), keep_scores: bool = False, allow_change: bool = False) -> pd.DataFrame: ...
+         drop: Sequence[str] = (), keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None) -> pd.DataFrame: ...
 
 
 def tune(*arguments: Any, **options: Any) -> TuneResult | pd.DataFrame:
@@ -43,9 +44,10 @@ def tune(*arguments: Any, **options: Any) -> TuneResult | pd.DataFrame:
         `fix` maps a column to a value, a list of values, or a tuple of bounds of which one may be None.
         `types`, `scores` and `drop` are --type, --scores and --drop of `orw tune`.
 
-    The function runs in other processes, on at most `calls` samples. `settings` maps keys to values, `quiet` leaves only warnings, and
+    The function runs on at most `calls` samples, in forks of this process, or in this process itself if it needs a GPU or a pool or if
+    `fork` is False. `settings` maps keys to values, `quiet` leaves only warnings, and
     `minimise`, `alpha`, `seed`, `jobs` and `allow_change` are options of `orw tune`. The same call resumes from `out`, and a larger `calls`
-    continues there. If the function, a variable or a module that it uses has changed, a warning names it, and `keep_scores` keeps the
+    continues there. If the function, or a variable, module or file that it uses has changed, a warning names it, and `keep_scores` keeps the
     scores in use."""
     is_table = isinstance(arguments[0], pd.DataFrame) if arguments else "frame" in options
     return tune_table(*arguments, **options) if is_table else tune_model(*arguments, **options)

@@ -57,6 +57,8 @@ static bool describes_job(const char *name) {
 
 /* Without the launcher that sets them, the same names are the user's settings; but a reward's parent has begun MPI. */
 static bool is_inherited(orw_role role, const char *name) {
+    const char *of_wheel = getenv("ORW_MPI_SETTINGS"); /* packaging/wheel/launcher.py has set these for its own MPI */
+    if (role == ORW_ROLE_REWARD && of_wheel && is_one(name, of_wheel)) return false;
     if (is_one(name, of_site) || (role == ORW_ROLE_REWARD && is_one(name, of_gpu_choice))) return true;
     if (is_one(name, of_open_mpi)) return role != ORW_ROLE_REWARD && !getenv("OMPI_COMM_WORLD_SIZE");
     if (is_one(name, of_rank) || is_one(name, of_step)) return role != ORW_ROLE_REWARD && !orw_task_is_launched();

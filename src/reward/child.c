@@ -191,6 +191,7 @@ orw_status orw_child_ask(orw_child *child, const void *request, size_t bytes, in
                     .expected = expected,
                     .count = count};
     child->why = ORW_CHILD_BROKEN;
+    if (child->caller >= 0 && child->pid == 0) child->to_start = INFINITY; /* it answers the ranks in turn */
     orw_status status = now.answer ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "%s: no memory for its answers", child->name);
     if (status == ORW_OK && child->pipe[TO] < 0) status = orw_error(ORW_ERR_SYSTEM, "%s: it has ended", child->name);
     if (status == ORW_OK) status = check_silence(child);

@@ -10,6 +10,9 @@ typedef struct orw_child_command {
     const char *name;    /* stands in errors and before what the child prints for people; borrowed */
     char *const *words;  /* a path and its arguments, which end with NULL; no shell sees them */
     const char *columns; /* its ORW_COLUMNS, or NULL */
+    /* NULL, or the abstract socket of a Python process (python/orw/caller.py) that stands in for the program. It gets
+     * the words and the pipes, and answers by itself or through a fork. */
+    const char *caller;
 } orw_child_command;
 orw_status orw_child_start(const orw_child_command *command, orw_child **child);
 /* The time limit of its first request starts when it begins to read, for which it has so many seconds. */

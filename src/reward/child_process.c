@@ -11,6 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "orw/local.h"
 #include "surroundings.h"
 
 enum { MOST_READS = 32 }; /* a pipe holds 16 times what is read at once */
@@ -49,15 +50,11 @@ static int set_attributes(posix_spawnattr_t *attributes, bool deaf) {
 }
 
 /* posix_spawn and not fork: an MPI process may hold memory that must not be copied. Returns an errno, or 0. */
-static int spawn(orw_child *child, char *const *words, const char *columns, const int theirs[PIPES]) {
+static int spawn(orw_child *child, char *const *words, char *const *environment, const int theirs[PIPES]) {
     posix_spawn_file_actions_t actions;
     posix_spawnattr_t attributes;
-    char **own = orw_reward_environment(child->watchdog.scratch, columns);
-    int failed = own ? posix_spawn_file_actions_init(&actions) : ENOMEM;
-    if (failed) {
-        free(own);
-        return failed;
-    }
+    int failed = posix_spawn_file_actions_init(&actions);
+    if (failed) return failed;
     failed = posix_spawnattr_init(&attributes);
     if (!failed) {
         for (int p = 0; p < PIPES && !failed; p++) failed = posix_spawn_file_actions_adddup2(&actions, theirs[p], p);
@@ -68,12 +65,21 @@ static int spawn(orw_child *child, char *const *words, const char *columns, cons
         struct sigaction ours;
         if (!failed) failed = set_attributes(&attributes, deaf);
         if (deaf) sigaction(SIGUSR1, &(struct sigaction){.sa_handler = SIG_IGN}, &ours);
-        if (!failed) failed = posix_spawn(&child->pid, words[0], &actions, &attributes, words, own);
+        if (!failed) failed = posix_spawn(&child->pid, words[0], &actions, &attributes, words, environment);
         if (deaf) sigaction(SIGUSR1, &ours, NULL);
         posix_spawnattr_destroy(&attributes);
     }
     posix_spawn_file_actions_destroy(&actions);
-    free(own);
+    return failed;
+}
+
+static int start(orw_child *child, const orw_child_command *command, const int theirs[PIPES]) {
+    ORW_LOCAL(orw_free) char **environment = orw_reward_environment(child->watchdog.scratch, command->columns);
+    if (!environment) return ENOMEM;
+    if (command->caller) return orw_caller_connect(child, command, environment, theirs);
+    const orw_binding binding = orw_binding_loosen();
+    const int failed = spawn(child, command->words, environment, theirs);
+    orw_binding_restore(&binding);
     return failed;
 }
 
@@ -82,7 +88,7 @@ orw_status orw_child_start(const orw_child_command *command, orw_child **child) 
     int theirs[PIPES] = {-1, -1, -1}, failed = 0;
     orw_child *made = *child = calloc(1, sizeof *made);
     if (!made) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to start it", name);
-    *made = (orw_child){.name = name, .pipe = {-1, -1, -1}};
+    *made = (orw_child){.name = name, .caller = -1, .pipe = {-1, -1, -1}};
     for (int p = 0; p < PIPES && !failed; p++) {
         int ends[2] = {-1, -1};
         if (!make_pipe(ends)) failed = errno;
@@ -91,9 +97,7 @@ orw_status orw_child_start(const orw_child_command *command, orw_child **child) 
         if (!failed && fcntl(made->pipe[p], F_SETFL, O_NONBLOCK) != 0) failed = errno;
     }
     if (!failed) failed = orw_watchdog_start(&made->watchdog);
-    const orw_binding binding = orw_binding_loosen();
-    if (!failed) failed = spawn(made, command->words, command->columns, theirs);
-    orw_binding_restore(&binding);
+    if (!failed) failed = start(made, command, theirs);
     for (int p = 0; p < PIPES; p++) orw_child_close(&theirs[p]);
     if (!failed) {
         orw_watchdog_attach(&made->watchdog, made->pid);
@@ -101,6 +105,9 @@ orw_status orw_child_start(const orw_child_command *command, orw_child **child) 
     }
     made->pid = 0;
     orw_child_end(child);
+    if (command->caller)
+        return orw_error(ORW_ERR_SYSTEM, "%s: the process that called orw.tune does not answer: %s", name,
+                         strerror(failed));
     return orw_error(ORW_ERR_INPUT, "%s: cannot be started: %s; expected an executable program%s", name,
                      strerror(failed),
                      failed == ENOEXEC ? ", whose first line says what runs it (#!/usr/bin/env python3)" : "");
@@ -148,10 +155,22 @@ void orw_child_hear(orw_child *child) {
 
 /* ---------------------------------------------------------------- its end --------------------------------------- */
 
+/* A fork that has outlived its caller is ended here. */
+static bool is_callers_gone(orw_child *child) {
+    const orw_caller_news news = orw_caller_poll(child);
+    if (news == ORW_CALLER_SILENT) return false;
+    if (child->pid > 0) kill(-child->pid, SIGHUP);
+    orw_watchdog_finish(&child->watchdog, news == ORW_CALLER_LOST);
+    orw_child_close(&child->caller);
+    child->pid = 0;
+    return true;
+}
+
 /* Whether it has ended. What it has started itself and left behind is told so by SIGHUP, as at the end of a terminal:
  * before it is waited for, as long as the number of the group is its own. */
 bool orw_child_is_gone(orw_child *child) {
     siginfo_t found = {.si_pid = 0};
+    if (child->caller >= 0) return is_callers_gone(child);
     if (child->pid <= 0) return true;
     if (waitid(P_PID, (id_t)child->pid, &found, WEXITED | WNOHANG | WNOWAIT) != 0) {
         if (errno == EINTR) return false;
@@ -177,7 +196,9 @@ bool orw_child_await(orw_child *child, double seconds) {
     return true;
 }
 
+/* A caller that answers by itself abandons the request when its connection closes. */
 void orw_child_kill(orw_child *child) {
+    if (child->pid <= 0) orw_child_close(&child->caller);
     if (child->pid <= 0) return;
     orw_watchdog_finish(&child->watchdog, true);
     kill(-child->pid, SIGKILL); /* in case somebody has killed the watchdog */
@@ -187,7 +208,7 @@ void orw_child_kill(orw_child *child) {
 
 /* "ended with status 1", in words of an error. */
 void orw_child_describe_end(const orw_child *child, char text[64]) {
-    if (child->pid > 0)
+    if (orw_child_is_alive(child))
         snprintf(text, 64, "closed its standard output");
     else if (WIFSIGNALED(child->status))
         snprintf(text, 64, "was ended by signal %d (%s)", WTERMSIG(child->status), strsignal(WTERMSIG(child->status)));
@@ -214,10 +235,11 @@ static void tell_of_rest(const orw_child *child) {
 void orw_child_end(orw_child **child) {
     if (!child || !*child) return;
     orw_child *c = *child;
-    const bool alive = c->pid > 0;
+    const bool alive = orw_child_is_alive(c);
     orw_child_close(&c->pipe[TO]);
     if (alive && orw_child_await(c, patience)) tell_of_rest(c);
-    if (c->pid > 0) orw_child_kill(c);
+    orw_child_kill(c);
+    orw_child_close(&c->caller);
     orw_watchdog_finish(&c->watchdog, false);
     for (int p = 0; p < PIPES; p++) orw_child_close(&c->pipe[p]);
     free(c);

@@ -13,7 +13,8 @@ static const double patience = 5; /* seconds for a child whose input is closed t
 
 struct orw_child {
     const char *name;
-    pid_t pid;       /* 0: it has been waited for */
+    pid_t pid;       /* 0: it has been waited for, or the caller answers by itself */
+    int caller;      /* the connection to a caller that has not told of its end; -1: there is none */
     int status;      /* then, as waitpid tells it */
     int pipe[PIPES]; /* our ends; -1: closed */
     /* Of its errors the line that grows, and the last whole one, or the beginning of one that was too long. */
@@ -39,6 +40,16 @@ static inline double read_stopwatch(stopwatch *watch) {
     watch->last = now;
     return watch->elapsed;
 }
+
+static inline bool orw_child_is_alive(const orw_child *child) {
+    return child->pid > 0 || child->caller >= 0;
+}
+
+/* child_caller.c. Sets `caller` and `pid`. Returns an errno, or 0. */
+int orw_caller_connect(orw_child *child, const orw_child_command *command, char *const *environment,
+                       const int theirs[PIPES]);
+typedef enum orw_caller_news { ORW_CALLER_SILENT, ORW_CALLER_TOLD_END, ORW_CALLER_LOST } orw_caller_news;
+orw_caller_news orw_caller_poll(orw_child *child); /* sets `status` */
 
 void orw_child_close(int *end); /* of a pipe, which becomes -1 */
 void orw_child_hear(orw_child *child);

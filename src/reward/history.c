@@ -83,6 +83,7 @@ static orw_status take_over(orw_dictionary *version, const orw_dictionary *from)
 static orw_status keep_scores(orw_reward_history *self, orw_dictionary *version, const orw_dictionary *before) {
     const char *earlier = orw_dictionary_get(before, "kept");
     char *kept = ORW_FORMAT("%s", earlier ? earlier : "");
+    ORW_CALL(orw_parts_add_reads(before, version));
     orw_parts_differ(before, version, kept);
     orw_parts_differ(before, version, self->kept_parts);
     ORW_CALL(take_over(version, before));
@@ -129,6 +130,16 @@ static orw_status find_version(orw_reward_history *self, const orw_config *confi
     return orw_versions_add(&self->found, version);
 }
 
+/* The same code reads the files that it has read before. */
+static orw_status add_reads(const orw_versions *seen, orw_dictionary *found) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *listed = NULL;
+    ORW_CALL(orw_dictionary_create(&listed));
+    ORW_CALL(orw_dictionary_add(listed, found));
+    for (int i = seen->count - 1; i >= 0; i--)
+        if (is_same(seen->all[i], listed)) ORW_CALL(orw_parts_add_reads(seen->all[i], found));
+    return ORW_OK;
+}
+
 /* ---------------------------------------------------------------- the outcome ----------------------------------- */
 
 /* The key's value with the stored arguments of the terms from `first` to before `end`. */
@@ -156,6 +167,8 @@ static orw_status add_outcome(orw_reward_history *self, const orw_config *config
     ORW_CALL(
         orw_dictionary_set(self->outcome, FIELD("key", kind, argument), "%016" PRIx64,
                            orw_version_key(orw_dictionary_get(version, "scores"), orw_context_of(config)->columns)));
+    ORW_CALL(orw_dictionary_set(self->outcome, FIELD("scores", kind, argument), "%s",
+                                orw_dictionary_get(version, "scores")));
     for (int k = 2; k < SPELT_KEYS; k++) { /* all terms share these keys: the first one spells them */
         const char *stored = orw_dictionary_get(version, spelt_keys[k]), *key = SPELLING(config, spelt_keys[k]);
         if (stored && !orw_dictionary_get(self->outcome, key))
@@ -177,6 +190,7 @@ orw_status orw_reward_history_match(orw_reward_history *self, const orw_reward_h
     self->stored = self->seen.count;
     if (!latest_in_place(&self->seen, self->found.all[0], ORW_REWARD_OPENED))
         ORW_CALL(orw_versions_infer(self->folder, self->reference, config, &self->seen));
+    for (int t = 0; t < count; t++) ORW_CALL(add_reads(&self->seen, self->found.all[t]));
     for (int t = 0; t < count; t++) {
         ORW_CALL(orw_versions_add(&self->matched, self->found.all[t]));
         ORW_CALL(match_version(self, config, keep, self->matched.all[t]));
@@ -205,7 +219,8 @@ orw_status orw_reward_history_record(orw_reward_history *self, orw_reward_use us
         orw_dictionary *version = self->matched.all[t];
         if (use_of(version) < (int)use) ORW_CALL(orw_dictionary_set(version, "use", "%s", uses[use]));
         const orw_dictionary *last = latest_in_place(&self->seen, version, ORW_REWARD_OPENED);
-        if (!last || !is_same(last, version) || !agree(last, version, "scores") || !agree(last, version, "use"))
+        if (!last || !is_same(last, version) || !agree(last, version, "scores") || !agree(last, version, "use") ||
+            orw_dictionary_size(last) < orw_dictionary_size(version))
             ORW_CALL(orw_versions_add(&self->seen, version));
     }
     for (; self->stored < self->seen.count; self->stored++)

@@ -28,6 +28,13 @@ uint64_t orw_reward_history_key(const orw_config *config, const orw_reward *rewa
     return scores ? strtoull(scores, NULL, 16) : orw_digest(spelt, strlen(spelt), 0);
 }
 
+void orw_reward_history_locate(const orw_config *config, const char *kind, const char *argument,
+                               char file[ORW_FORMATTED], char key[ORW_REWARD_IDENTITY]) {
+    const char *scores = orw_dictionary_get(outcome_of(config), FIELD("scores", kind, argument));
+    orw_format(file, "%s", scores ? orw_context_of(config)->reward_history->file : "");
+    snprintf(key, ORW_REWARD_IDENTITY, "%s", scores ? scores : "");
+}
+
 char *orw_reward_history_identity(const orw_config *config, const char *stages, const char *parents) {
     ORW_LOCAL(orw_config_destroy) orw_config *stored = NULL;
     if (!orw_dictionary_size(outcome_of(config))) return orw_place_identity(config, stages, parents);

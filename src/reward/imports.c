@@ -213,7 +213,6 @@ orw_status orw_imports_add(orw_dictionary *files, const char *path, bool script)
     ORW_CALL(add_file(&self, path, basename(path)));
     ORW_CALL(add_root(&self, parent_of(real)));
     ORW_CALL(add_roots_of(&self, "PYTHONPATH"));
-    ORW_CALL(add_roots_of(&self, "ORW_PYTHON_PATH")); /* of orw.tune */
     for (int i = first; i < orw_dictionary_size(files); i++) {
         const char *file, *name;
         orw_dictionary_at(files, i, &file, &name);

@@ -7,12 +7,21 @@
 /* A version of a reward is a dictionary. Its parts are the keys "part ROLE", with the values "DIGEST NAME". Role and
  * digest are compared; the name is for messages. */
 #define ORW_PART "part "
+/* Parts with these roles become known later than a version does, so they are compared only where both versions have
+ * them. */
+#define ORW_ROLE_READ     "read "     /* and a path: a file that the reward has read (python/orw/worker/reads.py) */
+#define ORW_ROLE_VARIABLE "variable " /* of a module, for a function of orw.tune */
+#define ORW_WRITTEN       "-"         /* in place of a digest: the reward writes this file, so it does not count */
 
 /* Opens the reward, which runs nothing, and sets its parts and the keys kind, argument, identity and label. */
 orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term, orw_dictionary *version);
 /* Appends the names of the parts that differ to text[ORW_FORMATTED], if it is not NULL. Returns whether there are any.
  */
 bool orw_parts_differ(const orw_dictionary *before, const orw_dictionary *now, char *text);
+/* Gives `now`, which orw_parts_list has set, the files that `before` has read, with the digests that they have now. */
+orw_status orw_parts_add_reads(const orw_dictionary *before, orw_dictionary *now);
+/* Copies the parts that `version` lacks. */
+orw_status orw_parts_complete(orw_dictionary *version, const orw_dictionary *from);
 
 /* ---- for each kind of reward to list its own */
 

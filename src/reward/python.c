@@ -12,6 +12,7 @@
 #include "orw/home.h"
 #include "orw/local.h"
 #include "orw/private/context.h"
+#include "orw/private/reward_history.h"
 #include "parts.h"
 #include "worker.h"
 
@@ -27,11 +28,12 @@ static const unsigned char adapter[] = {
     0};
 
 enum { MOST_LISTED = 120 };
-_Static_assert(5 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
+_Static_assert(7 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
 
 /* The texts of the words behind the interpreter's. */
 typedef struct arguments {
     char start[2048], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[48];
+    char record[ORW_FORMATTED], key[ORW_REWARD_IDENTITY];
     char listed[][ORW_PATH]; /* the preamble follows them */
 } arguments;
 
@@ -100,20 +102,33 @@ static orw_status find_interpreter(orw_worker *me) {
     return orw_worker_take_words(me, key, one_word ? ORW_FORMAT("\"%s\"", line) : line);
 }
 
-/* The keys of `files`: the reward's file, the modules that it imports and, for a trial, reward.files. The adapter warns
- * of any other module of the user's. */
-static orw_status list_files(const orw_config *config, const char *argument, bool trial, orw_dictionary *files,
-                             int *sources) {
+/* The keys of `files`: the reward's file, the modules that it imports, and reward.files. The worker notes any other
+ * file that the reward reads. */
+static orw_status list_files(const orw_config *config, const char *argument, orw_dictionary *files, int *sources) {
     char path[ORW_PATH];
     orw_python_file(argument, path);
     ORW_CALL(orw_imports_add(files, path, false));
     *sources = orw_dictionary_size(files);
-    const bool lists = trial && orw_config_has(config, "reward.files");
+    const bool lists = orw_config_has(config, "reward.files");
     for (int i = 0; lists && i < orw_config_words(config, "reward.files", 0, path, sizeof path); i++) {
         orw_config_words(config, "reward.files", i, path, sizeof path);
         ORW_CALL(orw_dictionary_set(files, path, "%s", path));
     }
     return ORW_OK;
+}
+
+/* Has orw.tune written this file, in place of a function that only its caller has? */
+static bool describes_function(FILE *file) {
+    static const char heading[] = "\"\"\"Written by orw.tune";
+    char line[256];
+    return fgets(line, sizeof line, file) && strncmp(line, heading, strlen(heading)) == 0;
+}
+
+static const char *caller_of(const char *path) {
+    FILE *file = getenv("ORW_CALLER") ? orw_open_plain(path) : NULL;
+    const bool described = file && describes_function(file);
+    if (file) fclose(file);
+    return described ? getenv("ORW_CALLER") : NULL;
 }
 
 /* A process that is started later must not read an edited module. */
@@ -123,7 +138,7 @@ static void take_files(orw_worker *me, const orw_dictionary *files, int listed, 
         const char *path, *name;
         orw_dictionary_at(files, i, &path, &name);
         snprintf(own->listed[i], ORW_PATH, "%s", path);
-        if (words) words[i] = own->listed[i];
+        words[i] = own->listed[i];
         if (i > 0 && i < sources && me->watched < ORW_WORKER_WORDS) orw_worker_watch(me, own->listed[i]);
     }
 }
@@ -138,18 +153,18 @@ static bool prepare_trial(orw_worker *me) {
     return quiet;
 }
 
-/* INTERPRETER -c START FILE FUNCTION FLAGS LISTED..., as the adapter's main expects. */
+/* INTERPRETER -c START FILE FUNCTION FLAGS RECORD KEY LISTED..., as python/orw/worker/serve.py expects. */
 static orw_status open_as(orw_reward *self, const orw_reward_host *host, const char *argument, bool trial) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
     struct stat about;
     int sources;
     ORW_CALL(orw_dictionary_create(&files));
-    ORW_CALL(list_files(host->config, argument, trial, files, &sources));
+    ORW_CALL(list_files(host->config, argument, files, &sources));
     const int listed = orw_dictionary_size(files) < MOST_LISTED ? orw_dictionary_size(files) : MOST_LISTED;
     ORW_CALL(orw_worker_open(self, host, argument));
     orw_worker *me = self->state;
     const orw_context *context = orw_context_of(host->config);
-    const char *columns = context && context->columns ? context->columns : "";
+    const char *columns = context && context->columns ? context->columns : "{}";
     const size_t preamble_size = sizeof adapter + strlen(columns) + 1;
     arguments *own = me->own = calloc(1, sizeof *own + (size_t)listed * ORW_PATH + preamble_size);
     if (!own) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward");
@@ -161,19 +176,23 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
                          strerror(why));
     ORW_CALL(find_interpreter(me));
     char *preamble = (char *)(own + 1) + (size_t)listed * ORW_PATH;
-    snprintf(preamble, preamble_size, "%s%s%s", (const char *)adapter, columns, *columns ? "\n" : "");
+    me->command.caller = caller_of(file);
+    snprintf(preamble, preamble_size, "%s%s\n", me->command.caller ? "" : (const char *)adapter, columns);
     me->preamble = preamble;
     me->piece = orw_reward_piece(self, host->config);
     me->tolerant |= orw_on_nan_is(host->config, "skip");
     const bool quiet = trial && prepare_trial(me);
     write_start(host->config, own);
-    snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
-             quiet ? "quiet" : "", *columns ? "columns" : "", context && context->score_cache ? "budget" : "");
-    char **word = me->words, *more[] = {"-c", own->start, (char *)file, own->function, own->flags};
+    snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
+             quiet ? "quiet" : "", context && context->score_cache ? "budget" : "");
+    orw_reward_history_locate(host->config, self->name, argument, own->record, own->key);
+    char **word = me->words,
+         *more[] = {"-c", own->start, (char *)file, own->function, own->flags, own->record, own->key};
     while (*word) word++;
+    if (me->command.caller) me->command.words = word + 2;
     for (size_t w = 0; w < sizeof more / sizeof *more; w++) *word++ = more[w];
     orw_worker_watch(me, file);
-    take_files(me, files, listed, sources, trial ? word : NULL);
+    take_files(me, files, listed, sources, word);
     orw_reward_label_file(named ? own->function : file, self->label);
     return orw_worker_identify(self, (const char *const[]){file, NULL});
 }
@@ -199,18 +218,20 @@ static orw_status add_interpreter(const orw_worker *me, orw_parts *parts) {
                               ORW_FORMAT("python.interpreter = %s", interpreter_of(me->host->config)));
 }
 
-/* A pickle's bytes differ from one process to the next, so orw.tune lists what is in it: "# part DIGEST NAME". */
-static orw_status add_pickled(const char *path, orw_parts *parts, int *count) {
+/* orw.tune lists what its function consists of: "# part DIGEST NAME", and "# variable DIGEST NAME" for those of
+ * modules. */
+static orw_status add_described(const char *path, orw_parts *parts, int *count) {
     ORW_LOCAL(orw_free) char *line = NULL;
     size_t capacity = 0;
-    char digest[ORW_SHA256_TEXT], name[256];
+    char kind[16], digest[ORW_SHA256_TEXT], name[256];
     orw_status status = ORW_OK;
     FILE *file = orw_open_plain(path);
     if (!file) return ORW_ERR_INPUT;
-    const bool pickled = getline(&line, &capacity, file) > 0 && strncmp(line, "\"\"\"Written by orw.tune", 22) == 0;
-    while (pickled && status == ORW_OK && getline(&line, &capacity, file) > 0 &&
-           sscanf(line, "# part %64s %255[^\r\n]", digest, name) == 2) {
-        status = orw_parts_add_text(parts, ORW_FORMAT("pickled %s", name), digest, name);
+    const bool described = describes_function(file);
+    while (described && status == ORW_OK && getline(&line, &capacity, file) > 0 &&
+           sscanf(line, "# %15s %64s %255[^\r\n]", kind, digest, name) == 3) {
+        const char *role = strcmp(kind, "part") == 0 ? "pickled " : ORW_ROLE_VARIABLE; /* as rewards.txt has them */
+        status = orw_parts_add_text(parts, ORW_FORMAT("%s%s", role, name), digest, name);
         ++*count;
     }
     fclose(file);
@@ -221,9 +242,9 @@ orw_status orw_python_parts(const orw_reward *reward, orw_parts *parts) {
     const orw_worker *me = reward->state;
     const arguments *own = me->own;
     const char *file = orw_home_expand(own->file);
-    int pickled = 0;
-    ORW_CALL(add_pickled(file, parts, &pickled));
-    if (pickled == 0) ORW_CALL(orw_parts_add_file(parts, "file", file));
+    int described = 0;
+    ORW_CALL(add_described(file, parts, &described));
+    if (described == 0) ORW_CALL(orw_parts_add_file(parts, "file", file));
     ORW_CALL(orw_parts_add_text(parts, "function", own->function, ORW_FORMAT("the function %s", own->function)));
     ORW_CALL(add_interpreter(me, parts));
     return orw_parts_add_imports(parts, file, false);
@@ -240,5 +261,4 @@ const orw_reward orw_reward_python = {.name = "python",
                                       .argument = "FILE.py[:FUNCTION]",
                                       .check = check,
                                       .open = open,
-                                      .score = orw_worker_score,
                                       .close = orw_worker_close};

@@ -29,7 +29,7 @@ orw_status orw_reward_export_columns(const char *columns) {
 }
 
 static bool is_set_anew(const char *entry) {
-    static const char *const starts[] = {"ORW_RANK=", "ORW_LOCAL_RANK=", "ORW_SCRATCH=", "ORW_COLUMNS="};
+    static const char *const starts[] = {"ORW_RANK=", "ORW_LOCAL_RANK=", "ORW_SCRATCH=", "ORW_COLUMNS=", "ORW_CALLER="};
     for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
         if (strncmp(entry, starts[i], strlen(starts[i])) == 0) return true;
     return false;

@@ -1,6 +1,7 @@
 /* versions.c - versions of rewards, and rewards.txt. That file has a paragraph of lines "KEY TAB VALUE" for each
  * version, from `reward` to `use`. Paragraphs are only appended, since jobs may share the folder; the latest one
- * counts. */
+ * counts. Between them a reward's processes append "read TAB SCORES DIGEST PATH" for each file that they read, which
+ * becomes a part of the versions with that key of scores. */
 #include "versions.h"
 
 #include <errno.h>
@@ -86,6 +87,34 @@ static bool is_whole(const orw_dictionary *version) {
     return orw_is_choice(ORW_USES, orw_dictionary_get(version, "use"));
 }
 
+static bool has_scores(const orw_dictionary *version, const char *scores) {
+    return strcmp(orw_dictionary_get(version, "scores"), scores) == 0;
+}
+
+/* The first digest of a file counts, since the first scores were made with it. */
+static orw_status add_read(orw_versions *versions, char *line) {
+    const char *scores = strsep(&line, " "), *digest = strsep(&line, " ");
+    for (int i = 0; line && i < versions->count; i++) {
+        const char *key = ORW_FORMAT(ORW_PART ORW_ROLE_READ "%s", line);
+        if (has_scores(versions->all[i], scores) &&
+            (!orw_dictionary_get(versions->all[i], key) || strcmp(digest, ORW_WRITTEN) == 0))
+            ORW_CALL(orw_dictionary_set(versions->all[i], key, "%.16s %s", digest, line));
+    }
+    return ORW_OK;
+}
+
+/* The paragraphs of one version share the parts that were found between them. */
+static orw_status add_paragraph(orw_versions *versions, orw_dictionary *version) {
+    for (int i = 0; i < versions->count; i++) {
+        orw_dictionary *earlier = versions->all[i];
+        if (!has_scores(earlier, orw_dictionary_get(version, "scores")) || orw_parts_differ(earlier, version, NULL))
+            continue;
+        ORW_CALL(orw_parts_complete(earlier, version));
+        ORW_CALL(orw_parts_complete(version, earlier));
+    }
+    return orw_versions_add(versions, version);
+}
+
 orw_status orw_versions_read(const char *path, orw_versions *versions) {
     ORW_LOCAL(orw_free) void *bytes = NULL;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *version = NULL;
@@ -98,8 +127,11 @@ orw_status orw_versions_read(const char *path, orw_versions *versions) {
     for (char *rest = text, *value; (value = strsep(&rest, "\n"));) {
         const char *key = strsep(&value, "\t");
         if (!value || strcmp(key, "reward") == 0) orw_dictionary_clear(version);
-        if (value) ORW_CALL(orw_dictionary_set(version, key, "%s", value));
-        if (value && strcmp(key, "use") == 0 && is_whole(version)) ORW_CALL(orw_versions_add(versions, version));
+        if (value && strcmp(key, "read") == 0)
+            ORW_CALL(add_read(versions, value));
+        else if (value)
+            ORW_CALL(orw_dictionary_set(version, key, "%s", value));
+        if (value && strcmp(key, "use") == 0 && is_whole(version)) ORW_CALL(add_paragraph(versions, version));
     }
     return ORW_OK;
 }

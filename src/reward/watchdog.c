@@ -16,20 +16,21 @@
 
 /* Reads the program's id, then "kill" or "ended"; $1 is the scratch folder. If the rank has gone, an idle program gets
  * a second to end by itself. Killing the group is not enough: mpirun and timeout start process groups of their own. */
-static const char script[] = "trap '' HUP INT TERM USR1 USR2\n"
-                             "PATH=$PATH:/usr/bin:/bin\n"
-                             "kill_tree() {\n"
-                             "  kill -s STOP $1 || return\n"
-                             "  for child in $(grep -l \"^PPid:.$1\\$\" /proc/[0-9]*/status | cut -d / -f 3); do\n"
-                             "    kill_tree $child\n"
-                             "  done\n"
-                             "  kill -s KILL $1\n"
-                             "}\n"
-                             "if read -r program && [ \"$program\" -gt 1 ]; then\n"
-                             "  read -r order || sleep 1\n"
-                             "  [ \"$order\" = ended ] || { kill_tree $program; kill -s KILL -- -$program; }\n"
-                             "fi\n"
-                             "rm -rf -- \"$1\" || { chmod -R u+rwx -- \"$1\"; rm -rf -- \"$1\"; }\n";
+static const char script[] =
+    "trap '' HUP INT TERM USR1 USR2\n"
+    "PATH=$PATH:/usr/bin:/bin\n"
+    "kill_tree() {\n"
+    "  kill -s STOP $1 || return\n"
+    "  for child in $(grep -l \"^PPid:.$1\\$\" /proc/[0-9]*/status | cut -d / -f 3); do\n"
+    "    kill_tree $child\n"
+    "  done\n"
+    "  kill -s KILL $1\n"
+    "}\n"
+    "if read -r program; then\n"
+    "  read -r order || sleep 1\n"
+    "  [ \"$order\" = ended ] || [ \"$program\" -le 1 ] || { kill_tree $program; kill -s KILL -- -$program; }\n"
+    "fi\n"
+    "rm -rf -- \"$1\" || { chmod -R u+rwx -- \"$1\"; rm -rf -- \"$1\"; }\n";
 
 /* A job may inherit a TMPDIR that its node lacks, and a reward that needs no folder must still run. */
 static void make_scratch(char path[PATH_MAX]) {

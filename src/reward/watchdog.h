@@ -15,7 +15,8 @@ typedef struct orw_watchdog {
 
 /* Makes an empty scratch folder and starts the process. Returns an errno, or 0. */
 int orw_watchdog_start(orw_watchdog *watchdog);
-/* Names the program, the leader of a process group. If this rank ends first, it is killed with its descendants. */
+/* Names the program, the leader of a process group, or 0 if there is none to kill. If this rank ends first, it is
+ * killed with its descendants. */
 void orw_watchdog_attach(const orw_watchdog *watchdog, pid_t program);
 /* Kills the program and its descendants if asked to, and removes the folder. A second call does nothing. */
 void orw_watchdog_finish(orw_watchdog *watchdog, bool kill_program);

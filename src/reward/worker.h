@@ -37,7 +37,6 @@ orw_status orw_worker_take_words(orw_worker *me, const char *origin, const char 
 void orw_worker_watch(orw_worker *me, const char *path); /* borrowed */
 /* self->identity: of these files (a NULL ends them), of reward.files, and of a time limit that decides scores. */
 orw_status orw_worker_identify(orw_reward *self, const char *const *files);
-#define orw_worker_score NULL /* for orw_reward.score: orw_worker_open sets score_double */
 orw_status orw_worker_score_double(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward);
 void orw_worker_close(orw_reward *self);
 

@@ -10,7 +10,7 @@ import sys
 import types
 import unittest
 from pathlib import Path
-from typing import List, Sequence
+from typing import List, Sequence, Union
 from unittest import mock
 
 import numpy as np
@@ -18,7 +18,7 @@ import PIL.Image
 from PIL.Image import Image
 
 import orw
-from orw.worker.signature import PILLOW, TENSOR, image_type
+from orw.worker.signature import PILLOW, TENSOR, Signature
 
 MODEL = Path(os.environ["ORW_ROOT"], "tests/diffusion/noise")
 TINY = {"finetune.batch": 4, "finetune.minibatch": 4, "finetune.rounds": 2, "finetune.updates_per_round": 1, "evaluate.count": 4, "solver.steps": 2,
@@ -113,17 +113,19 @@ def reward(images):
     def test_annotations(self):
         def annotated(annotation):
             def reward(images: annotation): ...
-            return image_type(reward)
+            return Signature(reward).image_form()
 
-        for annotation in (list[Image], List[Image], Sequence[Image], list[PIL.Image], List["Image"], "list[Image.Image]", "list[PIL.Image.Image]"):
+        for annotation in (list[Image], List[Image], Sequence[Image], list[PIL.Image], List["Image"], "list[Image.Image]", "list[PIL.Image.Image]",
+                           Union[Image, List[Image]], "tuple[Image, ...] | None"):
             self.assertEqual(annotated(annotation), PILLOW, annotation)
-        for annotation in ("torch.Tensor", "Tensor", "torch.FloatTensor"):
+        for annotation in ("torch.Tensor", "Tensor", "torch.FloatTensor", "Optional[torch.Tensor]", "torch.Tensor | list[Image] | None",
+                           "Annotated[Tensor, 1]", Union["Tensor", List[Image]]):
             self.assertEqual(annotated(annotation), TENSOR, annotation)
-        for annotation in (np.ndarray, "np.ndarray | torch.Tensor", "tf.Tensor", list, Image):
+        for annotation in (np.ndarray, "np.ndarray | torch.Tensor", "tf.Tensor", list, Image, "a batch", "NDArray[np.float32]"):
             self.assertEqual(annotated(annotation), "", annotation)
-        self.assertEqual(image_type(notebook("from numpy import ndarray as Tensor\ndef reward(images: 'Tensor'): ...")), "")
+        self.assertEqual(Signature(notebook("from numpy import ndarray as Tensor\ndef reward(images: 'Tensor'): ...")).image_form(), "")
         arrays, pictures = (notebook(f"def reward(images{annotation}): ...") for annotation in ("", ": 'list[Image]'"))
-        self.assertNotEqual(orw.inputs.image_reward(arrays)[0], orw.inputs.image_reward(pictures)[0])
+        self.assertNotEqual(orw.function.Function(arrays).source(), orw.function.Function(pictures).source())
 
     def test_mistakes(self):
         self.assertRaisesRegex(TypeError, "read_csv", orw.tune, MODEL.parents[2] / "examples/beams.csv", len)

@@ -38,6 +38,10 @@ class Package(unittest.TestCase):
         columns = ["experiment", "method", "alpha", "seed", "complete", "finetune.rounds", "finetune.clamp"]
         self.assertEqual(about.loc[NAME, columns].tolist(), ["finetune", "orw", 0.5, 1, True, 3, False])
 
+    def test_a_group_with_a_base_model_of_its_own(self):
+        about = orw.runs("bases").groupby("run").first()
+        self.assertEqual((about["group"].tolist(), about["stale"].any()), (["base", "base", "orw", "orw"], False))
+
     def test_numbers_are_the_suites(self):
         for name, folder in ("evaluation", "results/finetune"), ("metrics", RUN):
             found, expected = orw.runs(folder, name).query("run == @NAME"), exported(name)
@@ -134,7 +138,7 @@ class Adapter(unittest.TestCase):
             self.assertFalse(importlib.import_module("orw").runs("results").empty)
 
     def test_other_arguments(self):
-        self.assertRaisesRegex(errors.Refusal, re.escape("found f(x, y), expected f(samples)"), signature.takes_captions, lambda x, y: 0, "f", False)
+        self.assertRaisesRegex(errors.Refusal, re.escape("found f(x, y), expected f(samples)"), signature.Signature(lambda x, y: 0).takes_captions, "f", False)
 
 
 unittest.main()

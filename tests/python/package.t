@@ -17,6 +17,8 @@ printf '%s\n' 'reward = python:span.py' 'data.set = table:wings.csv' 'model.mlp_
 "$BUILD/bin/orw" run wings.conf --out wings 2> log
 echo 'def reward(x, captions): return [row[0] / 32768 if wood == "oak" else None for row, wood in zip(x, captions)]' > oak.py
 "$BUILD/bin/orw" run wings.conf --out skipped --set reward=python:oak.py --set finetune.on_nan=skip 2> log
+{ cat wings.conf; echo 'pretrain.updates = 1, 2'; } > bases.conf
+"$BUILD/bin/orw" run bases.conf --out bases 2> log
 # The source, which may be newer than what is installed.
 PYTHONPATH=$ORW_ROOT/python PYTHONDONTWRITEBYTECODE=1 run python3 "$ORW_ROOT/tests/python/package.py" -v
 report "$status" "tables, samples and logs: $(grep '^Ran' tap.err)" || tap_show stderr "$err"

@@ -63,10 +63,10 @@ class Tune(unittest.TestCase):
         self.assertRegex(output, "changed: bonus, physics.py.*keep_scores")
 
     def test_parts_are_the_same_in_every_process(self):
-        script = (f"bonus = 1\n{SCRIPT}\nimport cloudpickle, parts\n"
-                  "print(parts.Parts(Objective(), cloudpickle.CloudPickler.dispatch_table).digests)")
+        script = (f"bonus = 1\n{SCRIPT}\nfrom orw.parts import Parts\n"
+                  "print((parts := Parts(Objective())).digests, parts.variables)")
         Path("physics.py").write_text("unit = 2")
-        path = os.pathsep.join([".", os.path.dirname(orw.__file__)])
+        path = os.pathsep.join([".", str(Path(orw.__file__).parents[1])])
 
         def parts(source, seed):
             return subprocess.check_output([sys.executable, "-c", source], env={**os.environ, "PYTHONHASHSEED": seed, "PYTHONPATH": path})

@@ -66,18 +66,11 @@ run score "$f + -1*brightness" --set reward.piece=3
 is "$(column 2 | awk '{ for (i = 1; i <= NF; i++) near += $i * $i < 1e-12; print near }')" 5 "a function gives the suite's own brightness"
 is "$(sed -n 's/.*: shape //p' tap.err | paste -sd ';')" "(2, 4, 4, 3) float32;(3, 4, 4, 3) float32;(2, 4, 4, 3) float32" "of a trial, then of pieces"
 like "$err" "^$f: from a program$" "what it prints, or a program that it starts, goes to the log"
-unlike "$err" "helper.py.*unnoticed" "a module that it imports by name is a part of it"
 python3 -I -c "import numpy; numpy.save('means.npy', sorted([$(column 4 | tr ' ' ,)])); numpy.save('plain.npy', numpy.arange(250, dtype='u1').reshape(10, 5, 5, 1))"
 { echo span,chord; seq 30 | awk '{ print 1000 * $1 ",0.5" }'; } > wings.csv
 run "$BUILD/bin/orw" score --dataset table:wings.csv --count 2 --reward "$f:area" --set 'reward.files="my folder/helper.py"'
 is "$status $(column 2)" "0 500 1000" "rows of a table have its units"
 like "$err" "shape (1, 2) float32" "they come as [N, D], by default one at a time"
-echo 'exec("import helper"); reward = lambda x: x[:, 0]' > 'my folder/hidden.py'
-hidden() { run "$BUILD/bin/orw" score --dataset table:wings.csv --count 1 --reward 'python:my folder/hidden.py' "$@"; }
-hidden
-like "$err" "warning: .*my folder/helper.py.*reward.files" "one whose import the source does not show is named"
-hidden --set 'reward.files="my folder/helper.py"'
-is "$status $(grep -c 'helper.py.*reward.files' tap.err)" "0 0" "unless it is listed"
 run score "python:'my folder/f.py':words + $f:kinds" --set "python.interpreter=env $(command -v python3)"
 like "$err" "captions \['[a-z ][a-z ]*'\]" "captions come where they are asked for"
 is "$(head -n 1 tap.out | cut -f 3-) $(column 3) $(column 4)" "part_words	part_kinds 2 2 2 2 2 1 nan nan 4 1" "generators, columns, None, masks, scalars and truth"
@@ -87,6 +80,7 @@ cat > pictures.py << 'END'
 from __future__ import annotations
 import numpy, PIL.Image
 def reward(images: list[PIL.Image.Image]): return [numpy.mean(image.convert("RGB")) / 127.5 - 1 for image in images]
+def floats(images): return [PIL.Image.fromarray(image).entropy() for image in images]
 def plain(images): return [image.convert("RGB") for image in images]
 END
 if has_python PIL; then
@@ -94,6 +88,8 @@ if has_python PIL; then
     is "$(column 2 | awk '{ for (i = 1; i <= NF; i++) near += $i * $i < 1e-5; print near }')" 5 "an annotation asks for Pillow images"
     run score python:pictures.py:plain
     like "$status $(tail -n 1 tap.err)" "^2 .*annotate.*PIL" "a function that lacks it is told"
+    run score python:pictures.py:floats
+    like "$status $(tail -n 1 tap.err)" "^2 .*float32 from -1 to 1.*PIL" "so is one that hands floats to Pillow"
 else
     skip "Pillow is not installed"
 fi

@@ -37,6 +37,10 @@ sed 's/^    exit 3 if/    if ($asked == 20 \&\& mkdir "warned") { kill "USR1", g
 train --out repeated --set 'reward=command:perl stopped.pl'
 is "$status" 75 "a SIGUSR1 that comes again and again stops it at a checkpoint, too" || tap_show errors "$err"
 
+after 'print STDERR "settings: ", join(" ", grep $ENV{$_}, qw(OMPI_MCA_btl OMPI_MCA_osc)), "\n"'
+score env OMPI_MCA_btl=self OMPI_MCA_osc=^ucx 'ORW_MPI_SETTINGS=OMPI_MCA_pml OMPI_MCA_btl'
+like "$err" "settings: OMPI_MCA_osc$" "it has the user's settings of MPI, but not those that the wheel has made for its own"
+
 after 'print STDERR "I am $ENV{ORW_RANK} $ENV{ORW_LOCAL_RANK}, BLAS $ENV{OPENBLAS_NUM_THREADS}.\n"'
 # shellcheck disable=SC2086
 score $ORW_MPIRUN -n 2

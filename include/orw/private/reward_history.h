@@ -1,6 +1,6 @@
 /* reward_history.h - decides whether a reward of the user's is one that an experiment's folder has seen before.
  *
- * A reward consists of parts: the contents of its files and of the modules that they import, its function or the words
+ * A reward consists of parts: the contents of its files and of what they import or have read, its function or the words
  * of its command, and its interpreter. EXPERIMENT/rewards.txt lists the parts of each version, with the identity, the
  * spelling and the key that its runs and scores are stored under. A reward with the same parts takes these over,
  * however it is spelt now. Nothing here is collective. */
@@ -42,6 +42,10 @@ const char *orw_reward_history_kept(const orw_reward_history *history);
 /* These use the outcome in the configuration's context. Without one, a reward is known as it is spelt. */
 void orw_reward_history_adopt(const orw_config *config, const char *argument, orw_reward *reward);
 uint64_t orw_reward_history_key(const orw_config *config, const orw_reward *reward, const char *argument);
+/* Where the reward's processes note the files that they read: rewards.txt, and the version's key there. Both may be "".
+ */
+void orw_reward_history_locate(const orw_config *config, const char *kind, const char *argument,
+                               char file[ORW_FORMATTED], char key[ORW_REWARD_IDENTITY]);
 /* orw_place_identity, with the rewards in the spelling that they are stored under. */
 char *orw_reward_history_identity(const orw_config *config, const char *stages, const char *parents);
 

@@ -22,7 +22,7 @@ def describe(error: BaseException, path: str) -> str:
 def show(error: BaseException) -> None:
     """Prints the traceback without the worker's own frames."""
     trace = error.__traceback__
-    while trace and trace.tb_frame.f_globals.get("__package__") == __package__:
+    while trace and trace.tb_frame.f_globals.get("__package__") in (__package__, "orw"):
         trace = trace.tb_next
     traceback.print_exception(type(error), error, trace)
 
@@ -35,6 +35,8 @@ def advice(error: BaseException, shape: Sequence[int] = ()) -> str:
         return f"; {batch_advice(shape)}; for columns by name, annotate it: def reward(table: pandas.DataFrame)"
     if len(shape) == 4 and re.search("ndarray' object has no attribute|Tensor, not numpy|numpy.ndarray, Parameter", str(error)):
         return f"; its argument is a NumPy array of shape {shape}; for another form, annotate it with {TENSOR} or {PILLOW}"
+    if len(shape) == 4 and re.search("Cannot handle this data type|[Uu]nsupported depth|uint8", str(error)):
+        return f"; its argument is a NumPy array of float32 from -1 to 1; for pictures of bytes, annotate it with {PILLOW}"
     if shape and (isinstance(error, (IndexError, TypeError)) or re.search(r"to unpack|truth value|\b(ax[ei]s|dim|shape)", str(error))):
         return f"; {batch_advice(shape)}"
     return ""

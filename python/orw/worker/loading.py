@@ -74,6 +74,8 @@ def import_file(path: str) -> ModuleType:
         # From the source: cached bytecode misses an edit within the second in which it was made.
         exec(compile(loader.get_data(path), path, "exec", dont_inherit=True), vars(module))
     except (Exception, SystemExit) as error:
+        if isinstance(error, SystemExit) and isinstance(error.code, str):
+            raise Refusal(error.code) from None
         show(error)
         raise Refusal(describe(error, path) + (advice(error) or f"; expected a file that {sys.executable} can import")) from None
     if script.was_used:

@@ -1,0 +1,93 @@
+"""The result of orw.tune on a model."""
+from __future__ import annotations
+
+import base64
+import contextlib
+import html
+import shutil
+import tempfile
+import weakref
+from pathlib import Path
+from typing import TYPE_CHECKING, Any
+
+import numpy as np
+
+from .files import SEAL_BYTES
+from .program import Program, TuneError
+from .worker.samples import as_pillow
+
+if TYPE_CHECKING:
+    from diffusers import DiffusionPipeline
+    from PIL.Image import Image
+
+ALIVE: weakref.WeakSet[TuneResult] = weakref.WeakSet()
+
+
+def seal_of(folder: Path) -> bytes:
+    """It has the digest of the policy."""
+    try:
+        with open(folder / "policy.h5", "rb") as file:
+            return file.read(SEAL_BYTES)
+    except FileNotFoundError:
+        return b""
+
+
+def detach_results(folder: Path) -> None:
+    """Before another call into this folder: the results that are still in use get a copy of their model."""
+    for result in list(ALIVE):
+        if result._files == folder.resolve() and seal_of(folder) == result._seal:
+            copy = Path(tempfile.mkdtemp(prefix="orw-result."))
+            weakref.finalize(result, shutil.rmtree, copy, ignore_errors=True)
+            with contextlib.suppress(OSError):  # without room for it, the result refuses once its model is gone
+                shutil.copy(folder / "policy.h5", copy)
+                if result._has_pipeline and (folder / "pipeline").is_dir():
+                    shutil.copytree(folder / "pipeline", copy / "pipeline", ignore=shutil.ignore_patterns(".*"))
+                result._files = copy
+
+
+class Summary(str):
+    """Text that a prompt or notebook shows in lines."""
+
+    def __repr__(self) -> str:
+        return str(self)
+
+
+class TuneResult:
+    """A tuned model. `summary` compares it with the base model, and `folder` has its files."""
+
+    def __init__(self, folder: Path, summary: str) -> None:
+        self.folder: Path = folder.absolute()
+        self.summary: str = Summary(summary.strip("\n"))
+        self._sheet = (folder / "before-after.png").read_bytes()
+        self._files, self._seal = folder.resolve(), seal_of(folder)
+        self._has_pipeline = "DiffusionPipeline" in summary  # the folder may have that of an earlier run
+        ALIVE.add(self)
+
+    def _path(self, name: str) -> Path:
+        if seal_of(self._files) != self._seal:
+            raise TuneError(f"{self.folder}: no longer has this result's policy.h5; expected an `out` for each model")
+        return self._files / name
+
+    def sample(self, count: int = 16, *, seed: int = 0, label: int | None = None, prompt: str | None = None) -> list[Image]:
+        """Fresh pictures as Pillow images, drawn by the solver that the model was evaluated with."""
+        options = {"count": count, "seed": seed, "label": label, "prompt": prompt}
+        with tempfile.TemporaryDirectory() as scratch:
+            Program.find().run(["sample", str(self._path("policy.h5")), f"{scratch}/samples.npy",
+                                *(f"--{name}={value}" for name, value in options.items() if value is not None)], quiet=True)
+            return as_pillow(np.load(f"{scratch}/samples.npy"))
+
+    def pipeline(self, **options: Any) -> DiffusionPipeline:
+        """The tuned model in diffusers, with the base model's scheduler. `options` are those of `from_pretrained`."""
+        if not self._has_pipeline:
+            raise TuneError(f"{self.folder}: found no pipeline of this run, expected a model of diffusers as its base; `sample` draws from any model")
+        from diffusers import DiffusionPipeline
+
+        return DiffusionPipeline.from_pretrained(self._path("pipeline"), **options)
+
+    def __repr__(self) -> str:
+        return str(self.summary)
+
+    def _repr_html_(self) -> str:
+        return ("<p>The base model's samples are in the upper half, and tuned samples of the same noise in the lower half.</p>"
+                f'<img alt="before and after" style="image-rendering: pixelated" src="data:image/png;base64,{base64.b64encode(self._sheet).decode()}">'
+                f"<pre>{html.escape(self.summary)}</pre>")
