@@ -326,25 +326,41 @@ static orw_status open_prompts(const orw_comm *comm, const request *asked, model
     return orw_cli_prompts_give(comm, &prompted, flow, &m->prompts.network, &m->prompts.values, &m->row);
 }
 
-/* x[count, D] is replaced by the decoded samples. */
-static orw_status decode(const orw_space *space, int count, size_t D, float **x) {
+/* All memory that grows with the count, taken before the first sample is drawn. */
+typedef struct buffers {
+    float *x, *decoded; /* decoded: NULL where x needs no decoding */
+    void *spare;        /* for the writer's bytes of the samples; freed just before */
+} buffers;
+
+static void free_buffers(buffers *self) {
+    free(self->x);
+    free(self->decoded);
+    free(self->spare);
+}
+
+static orw_status allocate(const orw_space *space, int count, size_t D, buffers *self) {
+    const size_t numbers = (size_t)count * orw_shape_size(space->kind->shape(space));
+    self->x = malloc(((size_t)count + BATCH) * D * sizeof *self->x);
+    self->decoded = space->kind->decode ? malloc(numbers * sizeof *self->decoded) : NULL;
+    self->spare = malloc(numbers);
+    if (self->x && self->spare && (self->decoded || !space->kind->decode)) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "out of memory for %d %ss; expected a smaller --count", count, space->kind->noun);
+}
+
+static orw_status decode(const orw_space *space, int count, size_t D, const float *x, float *samples) {
     const size_t size = orw_shape_size(space->kind->shape(space));
     const int step = space->kind->decodes_locally ? 1 : BATCH; /* a large decoder takes seconds for an image */
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     ORW_CALL(orw_tape_create(&tape));
-    float *samples = malloc((size_t)count * size * sizeof *samples);
-    if (!samples) return orw_error(ORW_ERR_SYSTEM, "out of memory for %d %ss", count, space->kind->noun);
     orw_status status = ORW_OK;
     orw_progress progress;
     orw_progress_begin(&progress, "decode", 0, count);
     for (int i = 0, some; i < count && status == ORW_OK; i += some) {
         some = count - i < step ? count - i : step;
-        status = space->kind->decode(space, tape, some, *x + (size_t)i * D, samples + (size_t)i * size);
+        status = space->kind->decode(space, tape, some, x + (size_t)i * D, samples + (size_t)i * size);
         orw_progress_update(&progress, i + some, "");
     }
     orw_progress_end(&progress);
-    free(*x);
-    *x = samples;
     return status;
 }
 
@@ -360,7 +376,8 @@ static orw_status list_classes(const orw_network *network, const int *conditions
 static orw_status sample(const orw_comm *comm, request *asked) {
     models m = {.digest = ""};
     orw_dictionary *about = NULL;
-    float *x = NULL, *classes = NULL;
+    ORW_LOCAL(free_buffers) buffers memory = {0};
+    float *classes = NULL;
     int height, width, channels, *conditions = NULL;
     int64_t evaluations = 0;
     orw_solver solver;
@@ -381,22 +398,19 @@ static orw_status sample(const orw_comm *comm, request *asked) {
     ORW_TRY(status, make_conditions(asked, &m, &conditions), done);
     ORW_TRY(status, check_learnt(asked, &m, conditions, &solver), done);
     orw_field field = {.network = m.flow.network, .values = m.flow.values};
-    x = malloc(((size_t)asked->count + BATCH) * D * sizeof *x);
-    if (!x) {
-        status = orw_error(ORW_ERR_SYSTEM, "out of memory for %d samples", asked->count);
-        goto done;
-    }
-    ORW_TRY(status, draw(asked, &field, &solver, conditions, D, x, &evaluations), done);
-    if (space.kind->decode) ORW_TRY(status, decode(&space, asked->count, D, &x), done);
+    ORW_TRY(status, allocate(&space, asked->count, D, &memory), done);
+    ORW_TRY(status, draw(asked, &field, &solver, conditions, D, memory.x, &evaluations), done);
+    if (space.kind->decode) ORW_TRY(status, decode(&space, asked->count, D, memory.x, memory.decoded), done);
     ORW_TRY(status, orw_dictionary_create(&about), done);
     ORW_TRY(status, list_classes(m.flow.network, conditions, asked->count, &classes), done);
     ORW_TRY(status, describe(asked, &m, &solver, evaluations, about), done);
-    output.samples = x;
+    free(memory.spare);
+    memory.spare = NULL;
+    output.samples = memory.decoded ? memory.decoded : memory.x;
     output.classes = classes;
     status = shown ? space.kind->show(&space, &output) : write_samples(comm, &plan, &space, &output, about);
 done:
     orw_dictionary_destroy(&about);
-    free(x);
     free(classes);
     free(conditions);
     close_models(&m);

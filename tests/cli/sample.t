@@ -75,6 +75,12 @@ fails "a run file, expected a model file" "a run file is no model" "$orw" sample
 fails "precision: 'f16', expected f32 or bf16" "an unknown precision" "$orw" sample flow.h5 no.h5 --precision f16
 fails "solver" "an unknown solver" "$orw" sample flow.h5 no.h5 --solver rk4
 fails "nowhere/no.h5" "a place that does not exist" "$orw" sample flow.h5 nowhere/no.h5 --count 2 --steps 1
+if grep -q -e -fsanitize "$BUILD/flags"; then
+    skip "sanitizers need more address space"
+else
+    run sh -c 'ulimit -v 4000000 && exec timeout 60 "$0" sample digits-latent no.h5 --count 2000000 --steps 100' "$orw"
+    like "$status $err" '^2 .*out of memory' "pictures that would not fit are refused before their latents are drawn"
+fi
 [ ! -e no.h5 ] && [ ! -e no.h5.partial ]
 report $? "failures leave no file"
 fails "a model file, expected a samples file" "no grid of a model" "$orw" grid flow.h5 no.png
