@@ -11,6 +11,7 @@ extern "C" {
 #endif
 
 /* The global batch of one round. A rank holds the samples of its own shards; rewards and weights it holds for all. */
+enum { ORW_OWN_COLUMNS = 8 }; /* that a method may add to the table "metrics" */
 typedef struct orw_batch {
     orw_plan plan;
     size_t D; /* numbers per sample, H*W*C */
@@ -31,6 +32,8 @@ typedef struct orw_batch {
     uint8_t *left_out;    /* [plan.batch], likewise: 1 where the reward is not finite (finetune.on_nan = skip) */
     int left_out_count;
     float *log_ratio; /* [plan.batch], likewise: log q_old(x1) / p_ref(x1), for methods with ratio_points; else NULL */
+    double tau;       /* what orw_weigh_scores has chosen for a method's target_ess */
+    double logged[ORW_OWN_COLUMNS]; /* what `weigh` writes into the method's columns; 0 before */
 } orw_batch;
 /* What samples are drawn under, in turn by their global index: an evaluation from the first condition on, a round from
  * where the last one ended. Borrowed. */
@@ -97,6 +100,7 @@ int orw_terms_leader(const orw_terms *terms, int i);
 enum {
     ORW_REPORT_FLOW,
     ORW_REPORT_W2,
+    ORW_REPORT_OWN, /* plus k: the method's column k */
     ORW_REPORT_EVALUATIONS = 13,
     ORW_REPORT_LEFT_OUT,
     ORW_REPORT_BASELINE = 16 /* the loop's own */
@@ -122,7 +126,9 @@ struct orw_method {
     bool compares;   /* its numbers are advantages */
     bool chooses;    /* among a prompt's samples, of which there have to be two or more */
     bool shares;     /* one weight among the batch's samples (orw_share_weight), whatever weight.normalise says */
-    orw_point point; /* where the loss looks at a sample */
+    bool scale_free; /* its weights have no tau, and no scale or offset of the reward changes them; so are advantages */
+    const struct orw_column *columns; /* its own in the table "metrics", ended by a NULL name; NULL: none */
+    orw_point point;                  /* where the loss looks at a sample */
     /* Sets `group` and what follows it, or says why it cannot go by the settings (ORW_ERR_INPUT). NULL: nothing to do.
      */
     orw_status (*open)(orw_method *self, const orw_config *config);
@@ -132,8 +138,9 @@ struct orw_method {
     /* Sum over the shard's samples of their loss: a scalar; the loop divides by the global batch. */
     orw_tensor *(*loss)(const orw_method *self, orw_terms *terms);
     /* What a run of it is. */
-    double tau;   /* inverse temperature of the weights */
-    double alpha; /* of alpha |v - v_ref|^2, at uniform t the bound on W2^2 (paper, Theorem 3) */
+    double tau;        /* inverse temperature of the weights */
+    double target_ess; /* above 0: orw_weigh_scores chooses tau itself, for this share of effective samples */
+    double alpha;      /* of alpha |v - v_ref|^2, at uniform t the bound on W2^2 (paper, Theorem 3) */
     orw_normalise normalise;
     double control_variate;  /* share of it in losses of the form w e: less noise, one minimiser (orw_weighted_flow) */
     orw_control_limit limit; /* of what it takes out */
@@ -184,6 +191,12 @@ orw_status orw_method_settle(const char *name, orw_config *config);
 orw_status orw_method_fits(const orw_method *method, const orw_plan *plan, int groups);
 /* Is its loss the sum of w |v - u|^2 and alpha |v - v_ref|^2, with or without the control variate? */
 bool orw_method_is_weighted_flow(const orw_method *method);
+int orw_method_column_count(const orw_method *method);
+/* Tries the method on made-up numbers. Does its `weigh` follow target_ess? Does its `loss` depend on alpha? */
+orw_status orw_method_follows_ess(const orw_method *method, const orw_plan *plan, int groups, bool *follows);
+orw_status orw_method_follows_alpha(const orw_method *method, bool *follows);
+/* The method's loss. The distance from v_ref is reported even if the method does not report it, unless alpha is 0. */
+orw_tensor *orw_method_loss(const orw_method *method, orw_terms *terms);
 void orw_method_clear(orw_method *method);
 const char *orw_method_name(int i); /* NULL after the last */
 const char *orw_method_help(int i); /* one line about it; likewise */

@@ -34,6 +34,7 @@ typedef struct orw_place {
     const char *const *columns; /* keys that the tables' columns come from, NULL behind the last; NULL: none */
     bool foresees; /* nothing is made: fits only refuse the settings that they would refuse when their time has come */
     bool allow_change; /* an interrupted result may go on with other settings; what changed is then in its provenance */
+    bool redo;         /* a result that other sources than `about` names have made, or begun, counts as another's */
     /* Asked by orw_place_inspect before anything is changed in a directory whose result is not complete; may refuse.
      * `moves`, on rank 0: a result of other settings lies there and has to make room. Collective. NULL: nobody to ask.
      */

@@ -73,8 +73,7 @@ static orw_status loop(orw_finetune_state *state) {
         orw_progress_update(&progress, (int)state->round, note);
     }
     orw_progress_end(&progress);
-    if (!state->search) return ORW_OK;
-    return orw_comm_agree(state->comm, orw_search_finish(state->search, state->work.about));
+    return state->search ? orw_proposals_finish(state) : ORW_OK;
 }
 
 static orw_status run(const orw_finetune_setup *setup) {

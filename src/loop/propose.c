@@ -73,6 +73,12 @@ orw_status orw_proposals_plan(orw_finetune_state *state) {
     return status == ORW_OK ? ORW_OK : orw_finetune_save_on_failure(state, status);
 }
 
+orw_status orw_proposals_finish(orw_finetune_state *state) {
+    ORW_CALL(orw_comm_agree(state->comm, orw_search_finish(state->search, state->work.about)));
+    state->work.keep |= orw_dictionary_get(state->work.about, "continues_above") != NULL;
+    return orw_comm_broadcast(state->comm, &state->work.keep, sizeof state->work.keep);
+}
+
 orw_status orw_proposals_restore(orw_finetune_state *state) {
     ORW_CALL(orw_comm_agree(state->comm, orw_search_restore(state->search, state->round)));
     state->rounds = (int)state->round + orw_search_rounds_left(state->search, state->round);

@@ -9,5 +9,7 @@ orw_status orw_proposals_restore(orw_finetune_state *state); /* when the checkpo
 orw_status orw_proposals_draw(orw_finetune_state *state);    /* the round's samples */
 orw_status orw_proposals_observe(orw_finetune_state *state); /* when they are scored */
 orw_status orw_proposals_plan(orw_finetune_state *state);    /* state->rounds, after a round */
+/* The search's results. A run that a longer reward.timeout would continue keeps its state. Collective. */
+orw_status orw_proposals_finish(orw_finetune_state *state);
 
 #endif

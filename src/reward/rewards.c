@@ -373,7 +373,7 @@ bool orw_rewards_count_unscored(const orw_rewards *rewards) {
     for (int p = 0; p < rewards->trained; p++) {
         const orw_reward *reward = rewards->part[p].reward;
         if (!reward) continue; /* only its column is asked for */
-        const orw_worker *worker = reward->score_double == orw_worker_score_double ? reward->state : NULL;
+        const orw_worker *worker = orw_worker_of(reward);
         if (worker && (worker->preamble || worker->tolerant)) return true;
         if (reward->score == orw_reward_plugin.score && orw_on_nan_is(orw_plugin_host(reward)->config, "worst"))
             return true;

@@ -1,6 +1,6 @@
 /* score_cache.c - scores in a search tree, and in text files. A line has a checksum of its rest, a digest of reward and
- * sample, the score, and the sample's numbers, which are there for people. Version 0.4.0 also wrote lines that end
- * with the word "call". */
+ * sample, the score, and the sample's numbers, which are there for people. If the call ran out of time, the word
+ * "timeout" and the limit follow. Version 0.4.0 also wrote lines that end with the word "call". */
 #include "orw/private/score_cache.h"
 
 #include <dirent.h>
@@ -16,10 +16,14 @@
 #include "orw/local.h"
 #include "orw/private/context.h"
 #include "orw/private/reward_history.h"
+#include "worker.h"
 
 typedef struct {
     uint64_t digest;
     double score;
+    double exceeded; /* the longest time limit that a call has exceeded; 0: none has */
+    bool answered;   /* a call has not, so the score is final */
+    bool told;       /* the score is another rank's, under the present limit */
 } entry;
 
 struct orw_score_cache {
@@ -30,7 +34,7 @@ struct orw_score_cache {
     void *tree;
 };
 
-static const char call_mark[] = "\tcall\n";
+static const char call_mark[] = "\tcall\n", timeout_mark[] = "\ttimeout ";
 
 static uint64_t add_text(uint64_t digest, const char *text) {
     return text ? orw_digest(text, strlen(text), digest) : digest;
@@ -80,21 +84,40 @@ static int compare_entries(const void *a, const void *b) {
     return (one->digest > other->digest) - (one->digest < other->digest);
 }
 
+/* Files are read in any order. */
+static void merge(entry *known, entry added) {
+    if (added.told || (added.answered && !known->told)) known->score = added.score;
+    known->exceeded = fmax(known->exceeded, added.exceeded);
+    known->answered |= added.answered;
+    known->told |= added.told;
+}
+
 static orw_status insert(void **tree, entry added) {
     entry *copy = malloc(sizeof *copy);
     if (copy) *copy = added;
     entry **node = copy ? tsearch(copy, tree, compare_entries) : NULL;
-    if (node) **node = added;
+    if (node) merge(*node, added);
     if (!node || *node != copy) free(copy);
     return node ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a score");
 }
 
-static entry entry_of(const orw_score_cache *self, uint64_t key, const float *sample, double score) {
-    return (entry){orw_digest(sample, self->size * sizeof *sample, key), score};
+static entry entry_of(const orw_score_cache *self, uint64_t key, const float *sample) {
+    return (entry){.digest = orw_digest(sample, self->size * sizeof *sample, key), .score = NAN};
 }
 
 orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, double score) {
-    return insert(&cache->tree, entry_of(cache, key, sample, score));
+    return insert(&cache->tree, (entry){.digest = entry_of(cache, key, sample).digest, .score = score, .told = true});
+}
+
+double orw_score_cache_exceeded(const orw_score_cache *cache, const orw_rewards *rewards, const float *sample) {
+    double exceeded = 0;
+    for (int p = 0; p < rewards->trained; p++) {
+        const entry wanted = entry_of(cache, orw_score_cache_part_key(cache, rewards, p), sample);
+        entry *const *known = tfind(&wanted, &cache->tree, compare_entries);
+        if (known && (*known)->answered && !isfinite((*known)->score)) return 0;
+        if (known) exceeded = fmax(exceeded, (*known)->exceeded);
+    }
+    return exceeded;
 }
 
 /* ---------------------------------------------------------------- files ----------------------------------------- */
@@ -117,7 +140,10 @@ static orw_status load_file(orw_score_cache *self, const char *path) {
         const uint64_t checksum = strtoull(line, &rest, 16);
         if (checksum != add_text(0, rest)) continue;
         const uint64_t digest = strtoull(rest, &rest, 16);
-        if (strcmp(rest, call_mark) != 0) status = insert(&self->tree, (entry){digest, read_score(rest)});
+        const char *late = strstr(rest, timeout_mark);
+        const double exceeded = late ? strtod(late + strlen(timeout_mark), NULL) : 0;
+        if (strcmp(rest, call_mark) != 0)
+            status = insert(&self->tree, (entry){digest, read_score(rest), exceeded, !late, false});
     }
     if (ferror(file)) status = orw_error(ORW_ERR_SYSTEM, "%s: cannot be read: %s", path, strerror(errno));
     fclose(file);
@@ -151,11 +177,12 @@ static orw_status append_line(const orw_score_cache *self, const char *text, boo
 
 static orw_status append(const orw_score_cache *self, entry added, const float *sample, bool durable) {
     enum { FIELD = 32 }; /* characters */
-    ORW_LOCAL(orw_free) char *text = malloc((self->size + 3) * FIELD);
+    ORW_LOCAL(orw_free) char *text = malloc((self->size + 5) * FIELD);
     if (!text) return orw_error(ORW_ERR_SYSTEM, "no memory for a score");
     char *end = text + snprintf(text, FIELD, "\t%016" PRIx64, added.digest);
     end += snprintf(end, FIELD, "\t%.16e", added.score);
     for (size_t k = 0; k < self->size; k++) end += snprintf(end, FIELD, "\t%.9g", (double)sample[k]);
+    if (!added.answered) end += snprintf(end, (size_t)2 * FIELD, "%s%.17g", timeout_mark, added.exceeded);
     snprintf(end, FIELD, "\n");
     return append_line(self, text, durable);
 }
@@ -163,13 +190,18 @@ static orw_status append(const orw_score_cache *self, entry added, const float *
 orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw_reward *reward, orw_tape *tape,
                                  const orw_scored *samples, double *scores) {
     const double slow = 0.1; /* seconds of a call that is worth waiting for the disk */
+    const orw_worker *worker = orw_worker_of(reward);
     for (int i = 0; i < samples->count; i++) {
         const orw_scored one = {1, samples->first + i, samples->x + (size_t)i * cache->size, NULL};
-        entry wanted = entry_of(cache, key, one.x, NAN);
+        entry wanted = entry_of(cache, key, one.x);
         entry *const *known = tfind(&wanted, &cache->tree, compare_entries);
+        if (known && worker && !(*known)->answered && !(*known)->told && (*known)->exceeded < worker->timeout)
+            known = NULL;
         if (!known) {
             const double began = orw_seconds();
             ORW_CALL(orw_reward_score(reward, tape, &one, &wanted.score));
+            wanted.answered = !worker || !worker->late;
+            wanted.exceeded = wanted.answered ? 0 : worker->timeout;
             ORW_CALL(append(cache, wanted, one.x, orw_seconds() - began > slow));
             ORW_CALL(insert(&cache->tree, wanted));
         }

@@ -79,10 +79,16 @@ orw_status orw_worker_take_words(orw_worker *me, const char *origin, const char 
 
 /* ---------------------------------------------------------------- the state ------------------------------------- */
 
+static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward);
+
+const orw_worker *orw_worker_of(const orw_reward *reward) {
+    return reward->score_double == score ? reward->state : NULL;
+}
+
 orw_status orw_worker_open(orw_reward *self, const orw_reward_host *host, const char *argument) {
     orw_worker *me = self->state = calloc(1, sizeof *me);
     if (!me) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward");
-    self->score_double = orw_worker_score_double;
+    self->score_double = score;
     me->host = host;
     me->timeout = orw_config_real(host->config, "reward.timeout");
     me->piece = orw_piece_asked(host->config);
@@ -238,6 +244,7 @@ static orw_scored part_of(const orw_reward_host *host, const orw_scored *samples
 static orw_status score_piece(orw_worker *me, const orw_scored *samples, double *reward) {
     orw_child_failure why;
     const orw_status status = ask(me, samples, reward, &why);
+    me->late = status != ORW_OK && why == ORW_CHILD_LATE;
     if (status == ORW_OK || why == ORW_CHILD_BROKEN || !me->tolerant) return status;
     if (why != ORW_CHILD_RAISED) orw_child_end(&me->child);
     if (why != ORW_CHILD_RAISED && !(me->told & 1U << why)) /* not orw_warn, which only rank 0 hears */
@@ -251,7 +258,7 @@ static orw_status score_piece(orw_worker *me, const orw_scored *samples, double 
     return ORW_OK;
 }
 
-orw_status orw_worker_score_double(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward) {
+static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward) {
     orw_worker *me = self->state;
     const int size = me->piece ? me->piece : samples->count;
     (void)tape;

@@ -23,6 +23,7 @@ typedef struct orw_worker {
     char *columns; /* of orw_reward_copy_columns */
     orw_child_command command;
     orw_child *child; /* NULL: not started */
+    bool late;        /* its last sample ran out of time */
     bool used;        /* it has been sent samples */
     bool deaf;        /* it was started after a stop signal, and ignores SIGUSR1 */
     void *own;        /* of malloc, or NULL; freed with it */
@@ -37,7 +38,7 @@ orw_status orw_worker_take_words(orw_worker *me, const char *origin, const char 
 void orw_worker_watch(orw_worker *me, const char *path); /* borrowed */
 /* self->identity: of these files (a NULL ends them), of reward.files, and of a time limit that decides scores. */
 orw_status orw_worker_identify(orw_reward *self, const char *const *files);
-orw_status orw_worker_score_double(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward);
+const orw_worker *orw_worker_of(const orw_reward *reward); /* NULL: it is of another kind */
 void orw_worker_close(orw_reward *self);
 
 #endif

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "orw/local.h"
+#include "orw/private/score_cache.h"
 #include "state.h"
 
 /* A function that is minimised keeps its own sign. */
@@ -54,6 +55,27 @@ orw_status orw_search_save(orw_search *self) {
     return ORW_OK;
 }
 
+/* Other ranks' files say why their calls have failed. */
+static orw_status describe_failures(const orw_search *self, orw_dictionary *about) {
+    const orw_archive *archive = &self->archive;
+    const int scored = orw_archive_scored(archive);
+    orw_score_cache *cache = orw_score_cache_of(self->setup.place->config);
+    double shortest = INFINITY;
+    int late = 0;
+    if (scored < archive->count) ORW_CALL(orw_score_cache_load(cache));
+    for (int rank = scored; rank < archive->count; rank++) {
+        const double exceeded =
+            orw_score_cache_exceeded(cache, self->setup.rewards, orw_archive_design(archive, archive->order[rank]));
+        if (exceeded == 0 || exceeded < orw_search_timeout(self)) continue;
+        shortest = fmin(shortest, exceeded);
+        late++;
+    }
+    ORW_CALL(orw_dictionary_set(about, "reward_failures", "%d", archive->count - scored));
+    if (late == 0) return ORW_OK;
+    ORW_CALL(orw_dictionary_set(about, "reward_timeouts", "%d", late));
+    return orw_dictionary_set(about, "continues_above", "reward.timeout = %.17g", shortest);
+}
+
 orw_status orw_search_finish(orw_search *self, orw_dictionary *about) {
     const orw_archive *archive = &self->archive;
     const int calls = orw_search_calls_made(self);
@@ -69,6 +91,7 @@ orw_status orw_search_finish(orw_search *self, orw_dictionary *about) {
     orw_log("%s: %d reward calls, %d failed; the best reward is %.*g (best.csv)", self->setup.place->directory, calls,
             archive->count - orw_archive_scored(archive),
             orw_digits_to_show(shown_reward(self, 0), lead_over_median(archive), 6), shown_reward(self, 0));
+    if (orw_comm_rank(self->setup.place->comm) == 0) ORW_CALL(describe_failures(self, about));
     ORW_CALL(orw_dictionary_set(about, "reward_calls", "%d", calls));
     ORW_CALL(orw_dictionary_set(about, "evaluated_on",
                                 "the first designs with the best ones, so even pure noise would show a gain"));

@@ -14,8 +14,7 @@ enum { ROUND, REWARD, NUMBERS }; /* a record of the history */
 enum { PATIENCE = 10 };          /* rounds without a new design that end a run */
 
 static bool ignores_rewards(const orw_method *method) {
-    const bool uses_tau = method->weigh == orw_method_orw.weigh || method->weigh == orw_method_tilt.weigh;
-    return uses_tau ? method->tau == 0 : method->weigh == orw_method_control.weigh;
+    return method->scale_free || method->compares ? method->weigh == orw_method_control.weigh : method->tau == 0;
 }
 
 orw_status orw_search_create(const orw_search_setup *setup, orw_checkpoint *checkpoint, orw_search **search) {
@@ -98,10 +97,50 @@ static orw_status append_earlier_calls(orw_search *self) {
     return ORW_OK;
 }
 
+/* late[end]: did the record's design run out of time under a shorter limit? */
+static orw_status find_late(const orw_search *self, int end, bool *late) {
+    const orw_score_cache *cache = orw_score_cache_of(self->setup.place->config);
+    ORW_LOCAL(orw_free) float *design = calloc((size_t)self->setup.columns->count, sizeof *design);
+    if (!design) return orw_error(ORW_ERR_SYSTEM, "no memory for a design");
+    for (int i = 0; i < end; i++) {
+        if (isfinite(record_at(self, i)[REWARD])) continue;
+        read_design(self, i, design);
+        const double exceeded = orw_score_cache_exceeded(cache, self->setup.rewards, design);
+        late[i] = exceeded > 0 && exceeded < orw_search_timeout(self);
+    }
+    return ORW_OK;
+}
+
+/* Of the first *end records, such ones move behind the others and are pending again. Rank 0 decides. Collective. */
+static orw_status retry_late(orw_search *self, int *end) {
+    const orw_comm *comm = self->setup.place->comm;
+    const size_t bytes = (size_t)(NUMBERS + self->setup.columns->count) * sizeof(double);
+    const int count = *end;
+    ORW_LOCAL(orw_free) bool *late = calloc((size_t)count + 1, sizeof *late);
+    ORW_LOCAL(orw_free) double *moved = malloc(bytes);
+    orw_status status = late && moved ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for %d designs", count);
+    if (status == ORW_OK && orw_comm_rank(comm) == 0) status = find_late(self, count, late);
+    ORW_CALL(orw_comm_agree(comm, status));
+    ORW_CALL(orw_comm_broadcast(comm, late, (size_t)count * sizeof *late));
+    for (int i = count - 1; i >= 0; i--) {
+        if (!late[i]) continue;
+        memcpy(moved, record_at(self, i), bytes);
+        moved[ROUND] = INFINITY;
+        --*end;
+        memmove(record_at(self, i), record_at(self, i + 1), (size_t)(*end - i) * bytes);
+        memcpy(record_at(self, *end), moved, bytes);
+    }
+    if (*end < count)
+        orw_log("%s: %d designs that ran out of time are tried again under the longer reward.timeout",
+                self->setup.place->directory, count - *end);
+    return ORW_OK;
+}
+
 /* The designs of a round that was interrupted are pending again. */
 orw_status orw_search_restore(orw_search *self, int64_t rounds) {
     int end = 0;
     while (end < record_count(self) && record_at(self, end)[ROUND] <= (double)rounds) end++;
+    ORW_CALL(retry_late(self, &end));
     ORW_CALL(archive_records(self, end));
     return append_earlier_calls(self);
 }
@@ -165,7 +204,8 @@ const float *orw_search_x(const orw_search *self, int chosen) {
 /* ---------------------------------------------------------------- the end --------------------------------------- */
 
 int orw_search_rounds_left(const orw_search *self, int64_t rounds) {
-    return rounds - self->last_new >= PATIENCE ? 0 : orw_rounds_after(&self->settings, orw_search_calls_made(self));
+    const bool exhausted = rounds - self->last_new >= PATIENCE && self->observed == record_count(self);
+    return exhausted ? 0 : orw_rounds_after(&self->settings, orw_search_calls_made(self));
 }
 
 orw_status orw_search_check_reward(orw_search *self, int64_t rounds) {

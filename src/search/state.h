@@ -47,6 +47,11 @@ static inline int orw_search_calls_made(const orw_search *self) {
     return self->archive.count - self->unpaid;
 }
 
+static inline double orw_search_timeout(const orw_search *self) {
+    const orw_config *config = self->setup.place->config;
+    return orw_config_has(config, "reward.timeout") ? orw_config_real(config, "reward.timeout") : 0;
+}
+
 /* ---- candidates.c */
 
 enum { ORW_ROWS_PER_DRAW = 1, ORW_MUTANTS_PER_DRAW = 2 };

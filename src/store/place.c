@@ -33,7 +33,7 @@ orw_status orw_place_damaged(const orw_place *place, orw_status status) {
 typedef struct finding {
     orw_place_state state;
     bool foreign;     /* what is complete there is another identity's */
-    bool continues;   /* a limit ended it early, and --extend has raised that limit */
+    bool continues;   /* a limit has cut it short, and is higher now */
     char sources[65]; /* of what is complete and ours, where it was made by other code than ours; else "" */
 } finding;
 
@@ -47,6 +47,23 @@ static bool is_limit_raised(const orw_place *place, const char *needed) {
     return limit == 0 || limit >= least;
 }
 
+/* `bound`: "KEY = X", a limit that has cost a result some of its samples, or NULL. */
+static bool is_above(const orw_place *place, const char *bound) {
+    char key[64];
+    double value;
+    return bound && sscanf(bound, "%63s = %32lf", key, &value) == 2 && orw_config_has(place->config, key) &&
+           atof(orw_config_raw(place->config, key)) > value;
+}
+
+/* `path` is a result, or the tables of an interrupted one. */
+static bool is_to_redo(const orw_place *place, const char *path) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *found = NULL;
+    if (!place->redo || orw_dictionary_create(&found) != ORW_OK || orw_run_file_provenance(path, found) != ORW_OK)
+        return false;
+    const char *ours = orw_dictionary_get(place->about, "sources"), *theirs = orw_dictionary_get(found, "sources");
+    return ours && (!theirs || strcmp(ours, theirs) != 0);
+}
+
 /* Is it what the place asks for, and by whose code? One that does not say is older than the digest, so by other code,
  * too. One that cannot be read is refused: it may have cost days. */
 static orw_status look_at_result(const orw_place *place, const char *path, finding *what) {
@@ -55,10 +72,12 @@ static orw_status look_at_result(const orw_place *place, const char *path, findi
     ORW_CALL(orw_place_damaged(place, orw_run_file_provenance(path, found)));
     const char *identity = orw_dictionary_get(found, "identity");
     const char *ours = orw_dictionary_get(place->about, "sources"), *theirs = orw_dictionary_get(found, "sources");
-    what->foreign = !identity || !orw_place_is(place, identity) || orw_place_unlisted_difference(place, found);
+    what->foreign = !identity || !orw_place_is(place, identity) || orw_place_unlisted_difference(place, found) ||
+                    is_to_redo(place, path);
     if (what->foreign) return ORW_OK;
     what->state = ORW_PLACE_COMPLETE;
     what->continues = place->extend && is_limit_raised(place, orw_dictionary_get(found, "continues_with"));
+    what->continues |= is_above(place, orw_dictionary_get(found, "continues_above"));
     if (!theirs) theirs = "unknown";
     if (ours && strcmp(ours, theirs) != 0) snprintf(what->sources, sizeof what->sources, "%s", theirs);
     return ORW_OK;
@@ -87,6 +106,8 @@ static orw_status look(const orw_place *place, const char *final, finding *what)
         ORW_CALL(orw_place_path(place, generations[i], path, sizeof path));
         if (orw_file_exists(path)) what->state = ORW_PLACE_INTERRUPTED;
     }
+    if (what->state == ORW_PLACE_INTERRUPTED && is_to_redo(place, IN(place, "run.h5")))
+        *what = (finding){.state = ORW_PLACE_EMPTY, .foreign = true};
     return ORW_OK;
 }
 
@@ -274,7 +295,7 @@ static orw_status move_aside(const orw_place *place, const char *final, int numb
     ORW_CALL(stem_of(place, stem)); /* a link's name with a slash is that of the folder behind it */
     ORW_CALL(path_aside(place, number, aside));
     if (rename(stem, aside) == 0) {
-        if (place->extend)
+        if (place->extend || place->redo)
             orw_log("%s: the earlier result is kept as %s", place->directory, aside);
         else
             orw_warn("%s was made with other settings: it is now %s%s%s", place->directory, aside,

@@ -22,7 +22,11 @@ uint64_t orw_score_cache_key(const orw_score_cache *cache, const orw_reward *rew
 uint64_t orw_score_cache_part_key(const orw_score_cache *cache, const orw_rewards *rewards, int part);
 /* A score that was obtained elsewhere. It is kept in memory only. */
 orw_status orw_score_cache_put(orw_score_cache *cache, uint64_t key, const float *sample, double score);
-/* As orw_reward_score, without conditions. The reward gets the unknown samples, one at a time. */
+/* Of a sample without a reward: the longest reward.timeout that a call on it has exceeded, as far as the loaded files
+ * say. 0: none has, or one has failed for another reason. */
+double orw_score_cache_exceeded(const orw_score_cache *cache, const orw_rewards *rewards, const float *sample);
+/* As orw_reward_score, without conditions. The reward gets the unknown samples, one at a time, and those that ran out
+ * of time under a shorter limit. */
 orw_status orw_score_cache_score(orw_score_cache *cache, uint64_t key, const orw_reward *reward, orw_tape *tape,
                                  const orw_scored *samples, double *scores);
 

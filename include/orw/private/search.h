@@ -1,6 +1,6 @@
 /* search.h - the search for a table's best designs on a budget of reward calls (docs/tables.md). A round asks it what
  * to score, tells it the rewards, and asks it what to learn from. A design is a row in the table's units, and x is its
- * encoding for the flow. Every rank holds the same search; only _propose is collective. */
+ * encoding for the flow. Every rank holds the same search; only _restore and _propose are collective. */
 #ifndef ORW_PRIVATE_SEARCH_H
 #define ORW_PRIVATE_SEARCH_H
 
@@ -37,7 +37,8 @@ typedef struct orw_search_setup { /* all borrowed */
 /* It adds itself to the checkpoint. Destroy it after a failure too. */
 orw_status orw_search_create(const orw_search_setup *setup, orw_checkpoint *checkpoint, orw_search **search);
 void orw_search_destroy(orw_search **search);
-/* When the checkpoint, written after so many rounds, is loaded, or there is none. */
+/* When the checkpoint, written after so many rounds, is loaded, or there is none. Designs that ran out of time under a
+ * shorter reward.timeout are proposed again. Collective. */
 orw_status orw_search_restore(orw_search *search, int64_t rounds);
 int orw_search_rounds_left(const orw_search *search, int64_t rounds); /* after so many; 0: it is over */
 
@@ -55,6 +56,7 @@ const float *orw_search_x(const orw_search *search, int chosen); /* [D], valid u
 
 int orw_search_best_designs(const orw_search *search, int most, float *designs); /* returns their count, at least 1 */
 orw_status orw_search_save(orw_search *search);                                  /* best.csv */
-orw_status orw_search_finish(orw_search *search, orw_dictionary *about);         /* best.csv, provenance and the log */
+/* best.csv, provenance and the log. The provenance has continues_above if a longer reward.timeout would help. */
+orw_status orw_search_finish(orw_search *search, orw_dictionary *about);
 
 #endif

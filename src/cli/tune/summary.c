@@ -99,6 +99,29 @@ static void print_quality(FILE *to, const char *lines) {
         fprintf(to, "%-15s%.*s\n", name, (int)strcspn(lines, "\n"), lines);
 }
 
+/* A search counts its failures. Other runs log each round's share, if their reward can fail at all. */
+static orw_status print_failures(FILE *to, const orw_dictionary *about, const tune_run *run) {
+    const char *failures = orw_dictionary_get(about, "reward_failures");
+    const char *late = orw_dictionary_get(about, "reward_timeouts");
+    ORW_LOCAL(orw_cli_table_free) cli_table table = {0};
+    int scored = 0, share = 0;
+    double failed = 0, before = 0;
+    if (failures && atoi(failures) > 0)
+        fprintf(to, "%-15s%s%s\n", "failed calls", failures,
+                late ? ORW_FORMAT("; %s ran out of time, and a longer reward.timeout tries them again", late) : "");
+    if (orw_dictionary_get(about, "reward_calls")) return ORW_OK;
+    ORW_CALL(orw_cli_table_read(ORW_FORMAT("%s/run.h5", run->folder), "metrics", &table));
+    ORW_CALL(orw_cli_table_column(&table, "samples_scored", &scored));
+    if (orw_cli_table_column(&table, "unscored_share", &share) != ORW_OK) return ORW_OK;
+    for (const double *row = table.values; row < table.values + table.rows * table.columns; row += table.columns) {
+        failed += row[share] * (row[scored] - before);
+        before = row[scored];
+    }
+    if (failed > 0)
+        fprintf(to, "%-15s%.0f of the %.0f training samples got no score\n", "failed calls", failed, before);
+    return ORW_OK;
+}
+
 static orw_status print_calls(FILE *to, const tune_settings *settings, const tune_run *run, double spread) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     ORW_CALL(orw_dictionary_create(&about));
@@ -121,7 +144,7 @@ static orw_status print_calls(FILE *to, const tune_settings *settings, const tun
     else
         fprintf(to, "%-15sat most %ld%s\n", "reward calls", settings->calls,
                 run->resumed ? ", and some again for each restart" : "");
-    return ORW_OK;
+    return print_failures(to, about, run);
 }
 
 static orw_status print_control(FILE *to, const tune_settings *settings, const tune_run *run, const rewards *tuned,

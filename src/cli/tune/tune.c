@@ -135,15 +135,32 @@ static int finished_length(const tune_settings *settings, const tune_run *run) {
     return found ? atoi(found + strlen(line)) : 0;
 }
 
+/* The keys at which the folder's run would be complete: its own length, and the time limit that some designs exceeded.
+ */
+static orw_status keys_of_finished(const tune_settings *settings, const tune_run *run, int length,
+                                   orw_dictionary *keys) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    const char *policy = ORW_FORMAT("%s/policy.h5", run->folder);
+    ORW_CALL(orw_dictionary_create(&about));
+    ORW_CALL(orw_dictionary_add(keys, settings->keys));
+    if (orw_file_exists(policy)) ORW_CALL(orw_run_file_provenance(policy, about));
+    const char *bound = orw_dictionary_get(about, "continues_above"), *value = bound ? strrchr(bound, ' ') : NULL;
+    if (value) ORW_CALL(orw_dictionary_set(keys, "reward.timeout", "%s", value + 1));
+    return orw_dictionary_set(keys, settings->length_key, "%d", length);
+}
+
 /* A finished run is continued if it would be complete at its own length. After any other change it starts again. */
 static int find_shorter_run(const tune_request *request, const tune_settings *settings, tune_run *run) {
     const char *key = settings->length_key;
     const int finished = finished_length(settings, run), asked = atoi(orw_dictionary_get(settings->keys, key));
     if (finished == 0 || finished == asked) return 0;
     tune_run earlier = *run;
-    int status = orw_cli_status(orw_dictionary_set(settings->keys, key, "%d", finished));
-    if (status == 0) status = find_run(request, settings, &earlier);
-    if (status == 0) status = orw_cli_status(orw_dictionary_set(settings->keys, key, "%d", asked));
+    tune_settings shorter = *settings;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *keys = NULL;
+    int status = orw_cli_status(orw_dictionary_create(&keys));
+    if (status == 0) status = orw_cli_status(keys_of_finished(settings, run, finished, keys));
+    shorter.keys = keys;
+    if (status == 0) status = find_run(request, &shorter, &earlier);
     if (status != 0 || !earlier.complete) return status;
     if (asked < finished)
         return orw_cli_status(
