@@ -4,8 +4,7 @@
 #include "adapt.h"
 
 #include <math.h>
-
-#include "temperature.h"
+#include <string.h>
 
 /* 0: tau is fixed. That includes tau = 0, which is how a control goes without reward. But equal weights would leave
  * the whole control variate no gradient, so there a control keeps the weights and gives them to random samples. */
@@ -32,24 +31,43 @@ const orw_method *orw_adapted_method(const orw_finetune_state *state) {
     return has_targets(state->setup->place->config) ? &state->method : state->setup->method;
 }
 
-static bool has_papers_weights(const orw_method *method) {
-    return method->weigh == orw_method_orw.weigh;
+static bool has_tau(const orw_method *method) {
+    return !method->scale_free && (!method->compares || method->advantage == ORW_ADVANTAGE_EXPONENTIAL);
 }
 
 /* What uses tau for more than the weights of the round's samples; NULL: nothing does. */
 static const char *needs_fixed_tau(const orw_method *method) {
     if (method->weigh == orw_method_tilt.weigh) return "the method tilt";
-    if (method->compares && method->advantage == ORW_ADVANTAGE_EXPONENTIAL) return "advantage.of = exponential";
-    if (has_papers_weights(method) && method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0)
-        return "weight.control_limit = local";
+    if (method->compares) return "advantage.of = exponential";
+    if (method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0) return "weight.control_limit = local";
     return NULL;
 }
 
-orw_status orw_adapt_check(const orw_config *config, const orw_method *method) {
-    const double share = target_ess(config, method), distance = orw_number_of(config, "finetune.target_distance");
-    if (share > 0 && needs_fixed_tau(method))
+static orw_status check_ess(double share, const orw_method *method, const orw_plan *plan, int groups) {
+    bool follows;
+    if (share == 0 || !has_tau(method)) return ORW_OK;
+    if (needs_fixed_tau(method))
         return orw_error(ORW_ERR_INPUT, "weight.target_ess: found %g, expected 0 with %s, which needs a fixed tau",
                          share, needs_fixed_tau(method));
+    ORW_CALL(orw_method_follows_ess(method, plan, groups, &follows));
+    if (follows) return ORW_OK;
+    return orw_error(
+        ORW_ERR_INPUT,
+        "weight.target_ess: found %g, but the method %s does not follow it; expected 0, a weigh that calls "
+        "orw_weigh_scores, or .scale_free = true if its weights need no tau",
+        share, method->name);
+}
+
+orw_status orw_adapt_check(const orw_config *config, const orw_method *method, const orw_plan *plan, int groups) {
+    const double distance = orw_number_of(config, "finetune.target_distance");
+    bool follows = true;
+    ORW_CALL(check_ess(target_ess(config, method), method, plan, groups));
+    if (distance > 0) ORW_CALL(orw_method_follows_alpha(method, &follows));
+    if (!follows)
+        return orw_error(ORW_ERR_INPUT,
+                         "finetune.target_distance: found %g, but the loss of the method %s does not depend on alpha; "
+                         "expected 0, or a loss that ends with orw_plus_distance",
+                         distance, method->name);
     if (distance > 0 && method->alpha == 0)
         return orw_error(ORW_ERR_INPUT,
                          "finetune.target_distance: found %g in a run of %s with alpha = 0; expected 0, or an alpha "
@@ -92,10 +110,13 @@ static void shuffle_weights(orw_stream stream, int groups, orw_batch *batch) {
 static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
     orw_method *method = &state->method;
     const double share = target_ess(state->setup->place->config, state->setup->method);
-    if (share == 0 || !has_papers_weights(method)) return orw_weigh_samples(orw_adapted_method(state), batch);
+    memset(batch->logged, 0, sizeof batch->logged);
+    if (share == 0 || !has_tau(method)) return orw_weigh_samples(orw_adapted_method(state), batch);
     if (method->normalise == ORW_NORMALISE_NONE) method->normalise = ORW_NORMALISE_MEAN;
     const int groups = method->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
-    ORW_CALL(orw_comm_agree(state->comm, orw_weigh_to_ess(batch, groups, share, &method->tau)));
+    method->target_ess = share;
+    ORW_CALL(orw_comm_agree(state->comm, orw_weigh_samples(method, batch)));
+    method->tau = batch->tau;
     if (state->setup->method->tau != 0) return ORW_OK;
     shuffle_weights(orw_stream_open(state->setup->seed, ORW_PURPOSE_SHUFFLE, (uint32_t)batch->round, 0), groups, batch);
     method->tau = 0;

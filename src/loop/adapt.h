@@ -5,7 +5,7 @@
 #include "finetune.h"
 
 /* ORW_ERR_INPUT where the method cannot follow the targets. Not collective. */
-orw_status orw_adapt_check(const orw_config *config, const orw_method *method);
+orw_status orw_adapt_check(const orw_config *config, const orw_method *method, const orw_plan *plan, int groups);
 /* Sets state->method for this round, and the weights of the batch and of its pairs. Collective. */
 orw_status orw_adapt_and_weigh(orw_finetune_state *state);
 /* What the method's functions get as `self`. Without targets it is the caller's own, which may be a member of a larger

@@ -192,7 +192,8 @@ typedef struct orw_finetune_state {
     struct {
         int64_t updates;
         double flow, w2, norm, left_out, loss_evaluations;
-    } sums; /* over the round's updates so far; 8 bytes each, as a checkpoint holds them */
+    } sums;                           /* over the round's updates so far; 8 bytes each, as a checkpoint holds them */
+    double own_sums[ORW_OWN_COLUMNS]; /* likewise, of what the loss reports for the method's columns */
     bool warned;
     bool told_constant[ORW_MOST_REWARDS], told_empty;
     double phase[ORW_PHASES], phase_started, began;

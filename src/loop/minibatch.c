@@ -84,7 +84,8 @@ static orw_status check_decay(const orw_config *config) {
 
 orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
     const int count = size_asked(config);
-    ORW_CALL(orw_adapt_check(config, method)); /* programs check all of the loop's keys by this function */
+    ORW_CALL(orw_adapt_check(config, method, plan,
+                             prompts > 0 ? prompts : 1)); /* programs check all of the loop's keys by this function */
     ORW_CALL(check_decay(config));
     ORW_CALL(orw_best_check(config, method));
     ORW_CALL(orw_search_check(config, method));

@@ -32,10 +32,15 @@ static orw_status append_metrics(orw_finetune_state *state) {
     ORW_CALL(orw_comm_agree(state->comm, orw_measure_spread(&state->samples, &spread)));
     ORW_CALL(orw_summarise_rewards(batch, &reward));
     const double found[] = {METRICS(ORW_VALUE)};
-    double row[sizeof found / sizeof *found + ORW_MOST_REWARDS + 1 + ORW_ADAPT_COLUMNS];
+    double row[sizeof found / sizeof *found + ORW_MOST_REWARDS + 1 + ORW_ADAPT_COLUMNS + ORW_OWN_COLUMNS];
     memcpy(row, found, sizeof found);
     orw_part_values(state->setup->rewards, false, batch, row + sizeof found / sizeof *found);
     orw_adapt_values(state, row + sizeof found / sizeof *found + orw_part_width(state->setup->rewards, false));
+    const int own = orw_method_column_count(&state->method);
+    for (int k = 0; k < own; k++)
+        row[state->metrics->columns - own + k] =
+            batch->logged[k] + state->own_sums[k] / fmax((double)state->sums.updates, 1);
+    memset(state->own_sums, 0, sizeof state->own_sums);
     memset(&state->sums, 0, sizeof state->sums);
     state->at_work = NULL;
     ORW_CALL(orw_table_append(state->metrics, row));

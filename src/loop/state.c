@@ -17,15 +17,37 @@ static const orw_column metrics_columns[] = {METRICS(ORW_COLUMN)};
 enum { METRICS_COLUMNS = sizeof metrics_columns / sizeof *metrics_columns };
 static const orw_column timing_columns[] = {TIMING(ORW_COLUMN) ORW_COLUMNS_END};
 
-/* The metrics' columns, and those of the reward's parts. */
+_Static_assert(ORW_REPORT_OWN + ORW_OWN_COLUMNS <= ORW_REPORT_EVALUATIONS, "a slot for each column of a method");
+
+/* Behind the columns that there are. */
+static orw_status add_own_columns(const orw_method *method, orw_column *columns) {
+    int count = 0;
+    while (columns[count].name) count++;
+    for (int k = 0; k < orw_method_column_count(method); k++, count++) {
+        const orw_column own = method->columns[k];
+        bool valid =
+            k < ORW_OWN_COLUMNS && *own.name && !own.name[strspn(own.name, "abcdefghijklmnopqrstuvwxyz0123456789_")];
+        for (int c = 0; c < count; c++) valid = valid && strcmp(columns[c].name, own.name) != 0;
+        if (!valid)
+            return orw_error(ORW_ERR_INPUT,
+                             "method %s: found the column '%s', expected at most %d, with new names of a-z, 0-9 and _",
+                             method->name, own.name, ORW_OWN_COLUMNS);
+        columns[count] = (orw_column){own.name, own.unit ? own.unit : "", own.help ? own.help : ""};
+    }
+    return ORW_OK;
+}
+
+/* The metrics' columns, and those of the reward's parts and of the method. */
 static orw_status make_columns(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;
     const size_t parts = (size_t)orw_part_width(setup->rewards, false);
-    state->metrics_columns = calloc(METRICS_COLUMNS + parts + ORW_ADAPT_COLUMNS + 1, sizeof *state->metrics_columns);
+    state->metrics_columns =
+        calloc(METRICS_COLUMNS + parts + ORW_ADAPT_COLUMNS + ORW_OWN_COLUMNS + 1, sizeof *state->metrics_columns);
     if (!state->metrics_columns) return orw_error(ORW_ERR_SYSTEM, "no memory for the columns of a run");
     memcpy(state->metrics_columns, metrics_columns, sizeof metrics_columns);
     orw_part_columns(setup->rewards, false, state->metrics_columns + METRICS_COLUMNS);
     orw_adapt_columns(setup->place->config, state->metrics_columns + METRICS_COLUMNS + parts);
+    ORW_CALL(add_own_columns(setup->method, state->metrics_columns));
     return orw_evaluation_columns(setup->rewards, setup->observer, &state->evaluation_columns);
 }
 
@@ -55,6 +77,8 @@ static orw_status open_work(orw_finetune_state *state) {
     for (const char *const *name = (const char *const[]){"baseline", "baseline_best", "sums", "in_pieces", NULL}; *name;
          name++)
         orw_checkpoint_may_lack(work->checkpoint, *name); /* those of earlier versions do */
+    if (setup->method->columns)
+        ORW_CALL(orw_checkpoint_add_integers(work->checkpoint, "own_sums", (void *)state->own_sums, ORW_OWN_COLUMNS));
     ORW_CALL(orw_best_open(state));
     ORW_CALL(make_columns(state));
     ORW_CALL(orw_work_table(work, "metrics", state->metrics_columns, &state->metrics));

@@ -76,7 +76,7 @@ static orw_tensor *loss_of(const round_context *now, const orw_lesson *lesson, o
     const orw_finetune_setup *setup = now->state->setup;
     if (!orw_terms_draw(terms, setup->seed, now->update, lesson->first, lesson->x1, lesson->rollout)) return NULL;
     if (out && !orw_terms_leave_out(terms, out)) return NULL;
-    return setup->method->loss(orw_adapted_method(now->state), terms);
+    return orw_method_loss(orw_adapted_method(now->state), terms);
 }
 
 /* Once more where the loss is not finite and may be skipped: without the samples that spoil it, be they all of the
@@ -185,6 +185,7 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
                  scale = counted > 0 ? state->batch->plan.batch / counted / state->loss_scale : 0;
     state->sums.flow += scale * report[ORW_REPORT_FLOW];
     state->sums.w2 += scale * report[ORW_REPORT_W2];
+    for (int k = 0; k < ORW_OWN_COLUMNS; k++) state->own_sums[k] += scale * report[ORW_REPORT_OWN + k];
     state->sums.loss_evaluations += report[ORW_REPORT_EVALUATIONS];
     state->sums.norm += state->optimiser->gradient_norm / state->loss_scale;
     orw_finetune_clock(state, ORW_PHASE_GRADIENT);

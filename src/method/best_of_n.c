@@ -15,6 +15,7 @@ static orw_status open(orw_method *self, const orw_config *config) {
 const orw_method orw_method_best_of_n = {.name = "best_of_n",
                                          .help = "no training: the best of the pretrained model's samples so far",
                                          .online = false,
+                                         .scale_free = true,
                                          .open = open,
                                          .weigh = weigh,
                                          .loss = orw_loss_weighted_flow};

@@ -20,6 +20,7 @@ static orw_status open(orw_method *self, const orw_config *config) {
 const orw_method orw_method_control = {.name = "control",
                                        .help = "no reward: a model trained on its own samples",
                                        .online = true,
+                                       .scale_free = true,
                                        .open = open,
                                        .weigh = weigh,
                                        .loss = orw_loss_weighted_flow};

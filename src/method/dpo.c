@@ -47,6 +47,7 @@ const orw_method orw_method_dpo = {
     .name = "dpo",
     .help = "online Diffusion-DPO (Wallace et al. 2023): the best of a group is preferred to its worst",
     .online = true,
+    .scale_free = true,
     .open = open,
     .weigh = weigh,
     .loss = loss};

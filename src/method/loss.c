@@ -2,6 +2,7 @@
  * divides by the global batch. */
 
 #include "methods.h"
+#include "orw/private/terms.h"
 
 orw_tensor *orw_flow_error(orw_terms *terms) {
     return orw_squared_error(orw_terms_tape(terms), orw_terms_v(terms), orw_terms_u(terms));
@@ -32,6 +33,16 @@ orw_tensor *orw_plus_distance_at(const orw_method *self, orw_terms *terms, orw_t
 
 orw_tensor *orw_plus_distance(const orw_method *self, orw_terms *terms, orw_tensor *loss) {
     return orw_plus_distance_at(self, terms, terms, loss);
+}
+
+orw_tensor *orw_method_loss(const orw_method *method, orw_terms *terms) {
+    const float before = terms->report[ORW_REPORT_W2];
+    orw_tensor *loss = method->loss(method, terms);
+    if (!loss || method->alpha == 0 || terms->report[ORW_REPORT_W2] != before) return loss;
+    orw_terms *where = terms->own ? terms->own : terms;
+    orw_tensor *d = orw_squared_error(terms->tape, orw_terms_v(where), orw_terms_v_ref(where));
+    orw_terms_report(terms, ORW_REPORT_W2, orw_weighted_sum(terms->tape, d, terms->present));
+    return d ? loss : NULL;
 }
 
 /* A negative weight rewards a large error without bound, so the network would unlearn to denoise samples of a low

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/store.h"
+
 const orw_option orw_method_options[] = {
     {"weight.tau", ORW_REAL, "1/reward", "1", 0, 1e6, NULL, "inverse temperature: w = exp(tau r)", ORW_STAGE_FINETUNE},
     {"weight.normalise", ORW_CHOICE, "", "none", 0, 0, "none|mean|prompt",
@@ -137,6 +139,12 @@ orw_status orw_method_fits(const orw_method *method, const orw_plan *plan, int g
             plan->batch, plan->shards, plan->per_shard, groups * method->group, method->name, method->group, groups,
             method->name);
     return ORW_OK;
+}
+
+int orw_method_column_count(const orw_method *method) {
+    int count = 0;
+    while (method->columns && method->columns[count].name) count++;
+    return count;
 }
 
 void orw_method_clear(orw_method *method) {

@@ -3,11 +3,12 @@
 #define ORW_METHOD_METHODS_H
 
 #include "orw/method.h"
+#include "orw/store.h"
 
 /* ---- weight.c: batch->weight ---- */
 
 /* w = exp(tau r), divided by a mean as method->normalise says, 0 for samples that are left out; the same of any
- * score[plan.batch]. */
+ * score[plan.batch]. Under weight.target_ess they choose tau, and the weights have mean 1. */
 orw_status orw_weigh_exponential(const orw_method *self, orw_batch *batch);
 orw_status orw_weigh_scores(const orw_method *self, orw_batch *batch, const double *score);
 /* A = (r - mean) / standard deviation, as method->advantage says; over the samples of a comparison in methods with a
@@ -18,6 +19,13 @@ orw_status orw_need_centred(const orw_method *self);
 /* Divides weights that are not negative by their mean over the samples that are not left out: those of a choice (1 or
  * 0), so that the loss is a mean over the chosen ones, and any others, so that alpha means the same as for them. */
 void orw_share_weight(orw_batch *batch);
+
+/* ---- temperature.c ---- */
+
+/* batch->weight = exp(batch->tau min(score, cap)), with mean 1 among the samples of equal i % groups that are not left
+ * out. Their effective sample size is `share` of those without a penalty, or as near to it as ties allow. batch->tau
+ * is 0 where no scores differ. */
+orw_status orw_weigh_to_ess(orw_batch *batch, const double *score, int groups, double share);
 
 /* ---- loss.c: [count], one number per sample, e = mean over elements (v - u)^2 ---- */
 

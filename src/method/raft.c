@@ -42,5 +42,6 @@ const orw_method orw_method_raft = {
     .help = "reward-ranked fine-tuning (Dong et al. 2023): the best of each prompt's samples, evenly",
     .online = true,
     .chooses = true,
+    .scale_free = true,
     .weigh = weigh,
     .loss = orw_loss_weighted_flow};

@@ -35,5 +35,6 @@ const orw_method orw_method_reft = {
     .help = "reward-filtered fine-tuning (after Huguet et al. 2024): the samples above a threshold, evenly",
     .online = true,
     .shares = true,
+    .scale_free = true,
     .weigh = weigh,
     .loss = orw_loss_weighted_flow};

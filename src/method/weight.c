@@ -51,6 +51,7 @@ static orw_status weigh_group(const orw_method *self, orw_batch *batch, const do
 
 orw_status orw_weigh_scores(const orw_method *self, orw_batch *batch, const double *score) {
     const int groups = self->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
+    if (self->target_ess > 0) return orw_weigh_to_ess(batch, score, groups, self->target_ess);
     for (int g = 0; g < groups; g++) ORW_CALL(weigh_group(self, batch, score, g, groups));
     return ORW_OK;
 }

@@ -2,7 +2,7 @@
 #include <float.h>
 #include <math.h>
 
-#include "../../src/loop/temperature.h"
+#include "../../src/method/methods.h"
 #include "../tap.h"
 #include "orw/metric.h"
 
@@ -13,8 +13,7 @@ static uint8_t left_out[N];
 
 static double weigh(int groups) {
     orw_batch batch = {.plan.batch = N, .reward = reward, .weight = weight, .left_out = left_out};
-    double tau;
-    return orw_weigh_to_ess(&batch, groups, 0.5, &tau) == ORW_OK ? tau : NAN;
+    return orw_weigh_to_ess(&batch, reward, groups, 0.5) == ORW_OK ? batch.tau : NAN;
 }
 
 static bool agree(double found, double expected) {

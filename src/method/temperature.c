@@ -1,10 +1,9 @@
 /* temperature.c - tau from a target effective sample size, by bisection, as in adaptive tempering. Only ratios of
  * differences between rewards decide the weights, so the reward's scale and offset do not. */
-#include "temperature.h"
-
 #include <math.h>
 #include <stdlib.h>
 
+#include "methods.h"
 #include "orw/local.h"
 
 static int descending(const void *a, const void *b) {
@@ -33,18 +32,19 @@ static double reward_cap(const double *rewards, double ess) {
 
 /* gap[i]: how far a reward lies below its group's cap. Samples that are left out keep their 0. Returns the sum of
  * squared weights at the target. */
-static double find_gaps(const orw_batch *batch, int groups, double share, double *scratch, double *gap) {
+static double find_gaps(const orw_batch *batch, const double *score, int groups, double share, double *scratch,
+                        double *gap) {
     double squares = 0;
     for (int g = 0; g < groups; g++) {
         int count = 0;
         for (int i = g; i < batch->plan.batch; i += groups)
-            if (!batch->left_out[i]) scratch[count++] = batch->reward[i];
+            if (!batch->left_out[i]) scratch[count++] = score[i];
         if (count == 0) continue;
         qsort(scratch, (size_t)count, sizeof *scratch, descending);
         const double ess = share * count_unpenalised(scratch, count), cap = reward_cap(scratch, ess);
         squares += (double)count * count / ess;
         for (int i = g; i < batch->plan.batch; i += groups)
-            if (!batch->left_out[i]) gap[i] = fmax(0, cap - batch->reward[i]);
+            if (!batch->left_out[i]) gap[i] = fmax(0, cap - score[i]);
     }
     return squares;
 }
@@ -83,11 +83,11 @@ static double find_tau(orw_batch *batch, int groups, const double *gap, double s
     return low;
 }
 
-orw_status orw_weigh_to_ess(orw_batch *batch, int groups, double share, double *tau) {
+orw_status orw_weigh_to_ess(orw_batch *batch, const double *score, int groups, double share) {
     ORW_LOCAL(orw_free) double *gap = calloc(2 * (size_t)batch->plan.batch, sizeof *gap);
     if (!gap) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", batch->plan.batch);
-    const double squares = find_gaps(batch, groups, share, gap + batch->plan.batch, gap);
-    *tau = find_tau(batch, groups, gap, squares);
-    set_weights(batch, groups, gap, *tau);
+    const double squares = find_gaps(batch, score, groups, share, gap + batch->plan.batch, gap);
+    batch->tau = find_tau(batch, groups, gap, squares);
+    set_weights(batch, groups, gap, batch->tau);
     return ORW_OK;
 }
