@@ -50,6 +50,7 @@ Options
   --control          add each run's control, the same fine-tuning without a reward
   --extend           continue finished runs that have been given more rounds or calls
   --keep-scores      a reward that has changed still gives the same scores: stored ones stay in use
+  --redo GROUP       make this group's runs again if other code has made them
   --allow-change     continue interrupted runs although their settings have changed
   --partition NAME   instead of site.conf's
   --ranks N          ranks of one job instead of site.conf's
@@ -97,7 +98,7 @@ parse_arguments() {
             --control | --extend | --keep-scores | --allow-change) options+=("$argument"); continue ;;
             --dry-run) dry=yes; continue ;;
             --*=*) value=${argument#*=}; argument=${argument%%=*} ;;
-            --only | --out | --set | --run | --partition | --ranks)
+            --only | --out | --set | --run | --redo | --partition | --ranks)
                 [ $# -gt 0 ] || die "$argument: found no value, expected one (see --help)"
                 value=$1
                 shift ;;
@@ -110,7 +111,7 @@ parse_arguments() {
         case $argument in
             --only) only=$value ;;
             --out) out=$value ;;
-            --set | --run) options+=("$argument" "$value") ;;
+            --set | --run | --redo) options+=("$argument" "$value") ;;
             --partition) ORW_PARTITION=$value ;;
             --ranks) ORW_RANKS=$value ;;
             *) die "unknown option $argument; see --help" ;;

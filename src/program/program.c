@@ -47,6 +47,9 @@ static const struct flag {
     {"--extend", "", "", AT(program.extend),
      "complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep has\n"
      "                    left, or to more finetune.calls; the shorter ones stay beside them"},
+    {"--redo", "", " GROUP", AT(context.redo),
+     "make this group's runs again if other code has made them, as before an edit of its method;\n"
+     "                    several with commas between. The earlier ones stay beside them"},
     {"--strict", "", "", AT(program.strict), "refuse to keep, or to go on with, what was made by other code"},
     {"--shared", "", "", AT(program.shared),
      "others that say so too may work in DIR at the same time, each on runs of its own"},
@@ -162,11 +165,30 @@ static void print_help(const orw_program *program, const char *title) {
     orw_config_print_help(program->config, stdout);
 }
 
+static orw_status note_group(void *groups, const orw_member *run) {
+    return orw_dictionary_set(groups, run->group, "%s", "");
+}
+
+static orw_status check_redo(const orw_config *config) {
+    const char *wanted = orw_context_of(config)->redo;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *groups = NULL;
+    char word[ORW_WANTED];
+    if (!wanted) return ORW_OK;
+    if (!*wanted) return orw_error(ORW_ERR_INPUT, "--redo: found '', expected a group");
+    ORW_CALL(orw_dictionary_create(&groups));
+    ORW_CALL(orw_groups_each(config, note_group, groups));
+    while (orw_groups_next_wanted(&wanted, word))
+        if (!orw_dictionary_get(groups, word))
+            return orw_error(ORW_ERR_INPUT, "--redo: found '%s', expected a group that --list shows", word);
+    return ORW_OK;
+}
+
 /* What a later stage would refuse is refused now: hours may lie between. */
 static orw_status check_early(const orw_program *program) {
     const orw_config *config = program->config;
     ORW_CALL(orw_program_check_batches(config, NULL));
     ORW_CALL(orw_selection_check(config, orw_program_stage(program, "finetune")));
+    ORW_CALL(check_redo(config));
     return orw_metrics_check(config);
 }
 

@@ -49,7 +49,7 @@ static orw_status note_other_code(void *context, const orw_place *place, const c
                          place->directory, sources, ours);
     if (!program->only_looks && program->by_other_code++ == 0)
         orw_warn("%s was made by other code (sources %s, this program's are %s) and is kept; --strict refuses such "
-                 "results, another --out makes them again",
+                 "results, --redo GROUP or another --out makes them again",
                  place->directory, sources, ours);
     if (orw_program_is_run(program, place)) return ORW_OK;
     return orw_dictionary_set(program->about, ORW_FORMAT("sources.%s", sub + 1), "%s", sources);
@@ -61,10 +61,20 @@ static bool has_stages(const orw_program *program, const char *wanted) {
     return false;
 }
 
+static bool is_redone(const orw_program *program, const orw_dictionary *about) {
+    const orw_context *context = orw_context_of(program->config);
+    const char *group = orw_dictionary_get(about, "run.group"), *wanted = context ? context->redo : NULL;
+    char word[ORW_WANTED];
+    while (group && wanted && orw_groups_next_wanted(&wanted, word))
+        if (strcmp(word, group) == 0) return true;
+    return false;
+}
+
 orw_status orw_program_place_of(orw_program *program, const char *sub, const char *stages, const char *parents,
                                 const orw_config *config, const orw_dictionary *about, orw_place *place) {
     static const char *const columns[] = {"reward", "evaluate.rewards", "evaluate.metrics", NULL};
-    const bool extend = program->extend && strcmp(stages, ORW_STAGES_OF_RUN) == 0;
+    const bool redo = is_redone(program, about);
+    const bool extend = program->extend && !redo && strcmp(stages, ORW_STAGES_OF_RUN) == 0;
     const char *length = orw_budget_calls(config) ? "finetune.calls" : "finetune.rounds";
     char *directory = NULL;
     *place = (orw_place){.comm = program->comm,
@@ -74,6 +84,7 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
                          .foresees = program->looks_ahead,
                          .allow_change = program->allow_change,
                          .extend = extend ? length : NULL,
+                         .redo = redo,
                          .columns = columns,
                          .claim = orw_program_claim,
                          .other_code = note_other_code,

@@ -63,4 +63,36 @@ once went --set finetune.updates_per_round=40
 is "$status" 0 "else it goes on"
 "$BUILD/bin/orw" export --provenance went/$one/policy.h5 > about
 like "$(cat about)" "^changes.at round [1-5]: sources = [0-9a-f]*, now [0-9a-f]*" "and the result says by which code from where on"
+
+# ---- --redo
+groups() {
+    run "$program" groups.conf --out redone "$@"
+    find redone -name policy.h5 -newer mark | sed 's,.*/runs/,,; s,/.*,,' | sort | xargs > made
+    touch mark
+}
+cat > groups.conf << END
+inherit = $config
+pretrain.batch = 8
+parallel.shards = 2
+finetune.rounds = 1
+finetune.batch = 8
+evaluate.count = 8
+solver.steps = 2
+[run.mine]
+method = raft
+seed = 1
+[run.theirs]
+method = reft
+seed = 1
+END
+touch mark
+program=$ours
+groups --run mine,theirs
+program=tree/build/bin/target_image
+groups --run mine,theirs --redo mine --jobs 1
+is "$status $(cat made) $(moved redone)" "0 raft-alpha0-seed1 runs/raft-alpha0-seed1.replaced-1" "--redo makes one group again"
+groups --run mine,theirs --redo mine
+is "$status $(cat made)" "0 " "and only once for the same code"
+groups --redo nobody
+like "$status $err" "^2 .*--redo.*nobody" "an unknown group is refused"
 done_testing

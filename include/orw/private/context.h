@@ -44,6 +44,7 @@ typedef struct orw_context {
     orw_trial trial;                           /* these two are set by orw_space_prepare_rewards */
     char *columns;                             /* the text of the samples' orw_columns; NULL: they have none */
     struct orw_reward_history *reward_history; /* set by orw_program_check_rewards */
+    const char *redo;                          /* --redo; NULL: none */
     bool keep_scores;                          /* --keep-scores */
     /* For a budget of reward calls (src/program/scores.c). */
     struct orw_score_cache *score_cache; /* NULL: there is no budget */
