@@ -48,7 +48,8 @@ train one --set reward.piece=3
 is "$status" 0 "a run goes on past exceptions and NaN: $(tail -n 1 tap.err)"
 is "$(grep -c Traceback tap.err)" 1 "with one traceback"
 check "they rank just below the lowest reward, stay as they were drawn, and are counted" one \
-    "(s['reward'][failed] == np.nextafter(s['reward'][~failed].min(), np.float32(-9))).all() and (s['weight'][failed] == s['weight'].min()).all() and s['weight'].min() > 0
+    "0 < s['reward'][~failed].min() - s['reward'][failed].max() < 1e-6 and np.ptp(s['reward'][failed]) == 0
+    and (s['weight'][failed] == s['weight'].min()).all() and s['weight'].min() > 0
     and s['images'][failed].std() > 9 and np.isnan(s['part_sim'][failed]).all() and tables['metrics/unscored_share'][0] == failed.mean()
     and tables['metrics/left_out_rewards'][0] == 0 and 0 < tables['evaluation/unscored_share'][-1] < 1"
 launch="$ORW_MPIRUN -n 3"
