@@ -24,12 +24,12 @@ typedef struct straight {
 static orw_status measure(theory *self, const orw_model *base, int s, straight *found) {
     const int count = self->transported;
     const orw_field field = {base->network, base->values};
-    const orw_solver exact = {ORW_HEUN, FINE, 0, 1, 0};
+    const orw_solver exact = {ORW_HEUN, FINE, 0, .guidance = 1};
     orw_stream stream = orw_stream_open(measuring(self->seeds[s]), ORW_PURPOSE_EVALUATE, 3, 0);
     orw_stream_normals(&stream, self->x, (size_t)count * PLANE);
     ORW_CALL(orw_straightness(&field, self->tape, FINE, count, self->x, NULL, &found->straightness[s], NULL));
     for (int k = 0; k < SIZES; k++) {
-        const orw_solver euler = {ORW_EULER, 1 << k, 0, 1, 0};
+        const orw_solver euler = {ORW_EULER, 1 << k, 0, .guidance = 1};
         ORW_CALL(orw_solver_error(&field, self->tape, &euler, &exact, count, self->x, NULL, &found->error[k][s], NULL));
     }
     return ORW_OK;

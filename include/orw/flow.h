@@ -48,6 +48,10 @@ typedef struct orw_solver {
      * empty condition, all -1. 1: v_cond, one evaluation; else two where there are conditions. */
     double guidance;
     double shift; /* of the times, as Stable Diffusion 3's; 1: equal steps; 0: the network's own (orw_network_shift) */
+    double clip;  /* the predicted image, x + (1 - t) v, is clipped to this magnitude; 0: not */
+    /* With `clip`, dynamic thresholding: the image is clipped to this quantile of its magnitudes, which is kept between
+     * 1 and `clip`, and divided by that bound. 0: the bound is `clip`. */
+    double threshold;
 } orw_solver;
 extern const orw_option orw_solver_options[]; /* "solver.*", "sampler.*" */
 orw_status orw_solver_from_config(const orw_config *config, orw_solver *solver);

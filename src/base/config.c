@@ -81,7 +81,9 @@ orw_status orw_config_create(orw_config **config, const orw_option *const *table
 
 static orw_status copy_values(const orw_config *from, orw_config *to) {
     for (int i = 0; i < from->count; i++) {
-        to->settings[i] = (setting){.option = from->settings[i].option, .text = strdup(from->settings[i].text)};
+        to->settings[i] = (setting){.option = from->settings[i].option,
+                                    .text = strdup(from->settings[i].text),
+                                    .assigned = from->settings[i].assigned};
         to->count = i + 1;
         if (!to->settings[i].text) return orw_error(ORW_ERR_SYSTEM, "no memory for a configuration");
     }
@@ -141,7 +143,16 @@ orw_status orw_config_assign(orw_config *config, const char *origin, const char 
     ORW_CALL(orw_config_parse(target->option, origin, value, &text));
     free(target->text);
     target->text = text;
+    target->assigned = true;
     return ORW_OK;
+}
+
+orw_status orw_config_default(orw_config *config, const char *key, const char *value) {
+    setting *target = orw_config_find(config, key);
+    if (!target || target->assigned) return ORW_OK;
+    const orw_status status = orw_config_assign(config, "default", key, value);
+    target->assigned = false;
+    return status;
 }
 
 orw_status orw_config_set(orw_config *config, const char *assignment) {

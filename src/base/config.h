@@ -8,9 +8,10 @@ enum { ORW_CONFIG_LINE = 4096 }; /* bytes that hold a name and a value, unless i
 
 typedef struct setting {
     const orw_option *option;
-    char *text; /* the value in canonical form */
-    int line;   /* where the file being read gave it; 0: not yet */
-    bool set;   /* by orw_config_set */
+    char *text;    /* the value in canonical form */
+    int line;      /* where the file being read gave it; 0: not yet */
+    bool set;      /* by orw_config_set */
+    bool assigned; /* by any file or call, also in the configuration that this one was derived from */
 } setting;
 
 struct orw_config {

@@ -12,6 +12,7 @@
 #include "orw/labels.h"
 #include "orw/local.h"
 #include "orw/private/blend.h"
+#include "orw/private/solver.h"
 
 static const char usage[] =
     "usage: orw export-weights MODEL.h5 OUT.safetensors [--adapters | --peft | --merge] [--config CONFIG.json] [--base "
@@ -108,7 +109,8 @@ static orw_status merge(orw_network **network, float **values) {
 static orw_status unblend(orw_network **network, float **values) {
     enum { COUNT = 24, PIECE = 4, STEPS = 6 };
     int height, width, channels, labels[COUNT];
-    orw_solver solver;
+    orw_solver solver = orw_solver_default(*network);
+    solver.steps = STEPS;
     orw_network_shape(*network, &height, &width, &channels);
     const size_t D = (size_t)height * (size_t)width * (size_t)channels;
     const int classes = orw_network_condition_width(*network) ? orw_network_condition_values(*network) : 0;
@@ -119,7 +121,6 @@ static orw_status unblend(orw_network **network, float **values) {
     orw_stream_normals(&stream, x, COUNT * D);
     for (int i = 0; i < COUNT; i++) labels[i] = (int)((int64_t)i * classes / COUNT);
     ORW_CALL(orw_tape_create(&tape));
-    ORW_CALL(orw_solver_parse("abm", STEPS, &solver));
     for (int i = 0; i < COUNT; i += PIECE)
         ORW_CALL(orw_solve(&(orw_field){*network, *values}, tape, &solver, PIECE, x + (size_t)i * D,
                            classes ? labels + i : NULL, NULL));

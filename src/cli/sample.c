@@ -11,12 +11,13 @@
 #include <string.h>
 
 #include "images.h"
+#include "orw/private/solver.h"
 #include "orw/private/space.h"
 #include "prompts.h"
 
 static const char usage[] =
     "usage: orw sample MODEL.h5 OUT [--count N] [--seed S] [--solver NAME] [--steps N] [--tolerance X]\n"
-    "                                  [--label L | --prompt TEXT] [--guidance G] [--shift S]\n"
+    "                                  [--label L | --prompt TEXT] [--guidance G] [--shift S] [--clip X]\n"
     "                                  [--prompts PROMPTS.h5] [--decoder DECODER.h5] [--base BASE.h5]\n"
     "                                  [--precision f32|bf16] [--text DIR] [--no-t5] [--t5-tokens N] "
     "[--decimal-comma]\n"
@@ -29,8 +30,10 @@ static const char usage[] =
     "  --count N       samples (default 64)\n"
     "  --seed S        of the noise that the flow starts from (default 0)\n"
     "  --solver NAME   euler, midpoint, heun, ab2, ab3, abm or adaptive (default: the solver that a policy\n"
-    "                  was evaluated with, and its steps, tolerance and shift; for other models midpoint)\n"
-    "  --steps N       of the solver (default 8); adaptive: the first step tried is 1/N\n"
+    "                  was evaluated with, and its steps, tolerance and shift; else abm for a diffusion model,\n"
+    "                  and midpoint for others)\n"
+    "  --steps N       of the solver (default 8, or 14 of abm for a diffusion model); adaptive: the first step tried "
+    "is 1/N\n"
     "  --tolerance X   of one adaptive step (default 1e-4)\n"
     "  --label L       class, for models that take one (default: each in turn); -1: none, which only a model trained\n"
     "                  with pretrain.condition_dropout knows\n"
@@ -38,6 +41,8 @@ static const char usage[] =
     "                  any words for a Stable Diffusion 3\n"
     "  --guidance G    classifier-free guidance, v_none + G (v_cond - v_none) (default 1: none)\n"
     "  --shift S       of the solver's times, as Stable Diffusion 3's; 1: equal steps (default: the model's own)\n"
+    "  --clip X        clip the predicted image to this magnitude; 0: not (default: as a policy was evaluated, or as\n"
+    "                  a diffusion model's scheduler does)\n"
     "  --prompts FILE  of orw import-prompts, for a Stable Diffusion 3: --label L is its prompt number L, from 0,\n"
     "                  --prompt one of its texts\n" ORW_CLI_WORDS_USAGE
     "  --decoder FILE  latents become images: the decoder that orw import found beside the model\n"
@@ -49,7 +54,8 @@ static const char usage[] =
 enum { BATCH = 64, each = -2 /* label after label */ };
 
 typedef struct request {
-    const char *model, *out, *solver, *tolerance, *prompt, *guidance, *shift, *prompts, *decoder, *base, *precision;
+    const char *model, *out, *solver, *tolerance, *prompt, *guidance, *shift, *prompts, *decoder, *base, *precision,
+        *clip;
     int count, seed, steps, label;
     bool decimal_comma;
     orw_cli_words words;
@@ -63,7 +69,7 @@ static orw_status read_number(const char *option, const char *text, double least
 }
 
 /* What the options leave open is taken from a policy's provenance, unless they name another solver. */
-static void complete_solver(const orw_dictionary *about, request *asked) {
+static void complete_solver(const orw_dictionary *about, const orw_solver *usual, request *asked) {
     const char *kind = orw_dictionary_get(about, "solver.kind"), *steps = orw_dictionary_get(about, "solver.steps");
     const char *shift = orw_dictionary_get(about, "solver.shift");
     if (kind && steps && (!asked->solver || strcmp(asked->solver, kind) == 0)) {
@@ -73,13 +79,35 @@ static void complete_solver(const orw_dictionary *about, request *asked) {
         if (!asked->tolerance && strcmp(kind, "adaptive") == 0)
             asked->tolerance = orw_dictionary_get(about, "solver.tolerance");
     }
-    if (!asked->solver) asked->solver = "midpoint";
-    if (asked->steps < 1) asked->steps = 8;
+    if (!asked->solver) asked->solver = orw_solver_name(usual->kind);
+    if (asked->steps < 1) asked->steps = strcmp(asked->solver, orw_solver_name(usual->kind)) == 0 ? usual->steps : 8;
+}
+
+/* A policy clips as it did in its run, with any solver. So does its export, if that run did not clip. */
+static orw_status find_usual_solver(const orw_network *network, const orw_dictionary *about, orw_solver *usual) {
+    const char *identity = orw_dictionary_get(about, "identity");
+    *usual = orw_solver_default(network);
+    if (identity && strstr(identity, "\nsolver.kind = ") && !strstr(identity, "\nsolver.clip = "))
+        usual->clip = usual->threshold = 0;
+    if (!orw_dictionary_get(about, "run.name")) return ORW_OK;
+    ORW_CALL(orw_solver_parse("midpoint", 8, usual));
+    ORW_CALL(orw_dictionary_real(about, "solver.clip", 0, &usual->clip));
+    ORW_CALL(orw_dictionary_real(about, "solver.threshold", 0, &usual->threshold));
+    if (usual->clip >= 0 && usual->threshold >= 0 && usual->threshold <= 1) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "solver.clip, solver.threshold: found %g and %g, expected a bound and a quantile",
+                     usual->clip, usual->threshold);
 }
 
 /* Errors name the options, not keys of a configuration. */
-static orw_status choose_solver(const request *asked, orw_solver *solver) {
+static orw_status choose_solver(const orw_network *network, const orw_dictionary *about, request *asked,
+                                orw_solver *solver) {
+    orw_solver usual;
+    ORW_CALL(orw_blame(asked->model, find_usual_solver(network, about, &usual)));
+    complete_solver(about, &usual, asked);
     ORW_CALL(orw_solver_parse(asked->solver, asked->steps, solver));
+    solver->clip = usual.clip;
+    solver->threshold = asked->clip ? 0 : usual.threshold;
+    if (asked->clip) ORW_CALL(read_number("--clip", asked->clip, 0, 1e9, &solver->clip));
     if (asked->guidance) ORW_CALL(read_number("--guidance", asked->guidance, 0, 100, &solver->guidance));
     if (asked->shift) ORW_CALL(read_number("--shift", asked->shift, 1e-3, 100, &solver->shift));
     if (solver->guidance != 1 && asked->label < 0 && !asked->prompt)
@@ -275,6 +303,8 @@ static orw_status describe(const request *asked, const models *m, const orw_solv
     ORW_CALL(orw_dictionary_set(about, "solver.evaluations", "%lld", (long long)evaluations));
     if (solver->guidance != 1) ORW_CALL(orw_dictionary_set(about, "solver.guidance", "%.9g", solver->guidance));
     if (asked->shift) ORW_CALL(orw_dictionary_set(about, "solver.shift", "%.9g", solver->shift));
+    if (solver->clip > 0) ORW_CALL(orw_dictionary_set(about, "solver.clip", "%.9g", solver->clip));
+    if (solver->threshold > 0) ORW_CALL(orw_dictionary_set(about, "solver.threshold", "%.9g", solver->threshold));
     if (asked->prompt) ORW_CALL(orw_dictionary_set(about, "prompt", "%s", asked->prompt));
     if (asked->prompts) ORW_CALL(orw_dictionary_set(about, "prompts", "%s", asked->prompts));
     if (asked->words.folder) ORW_CALL(orw_dictionary_set(about, "sd3.text", "%s", asked->words.folder));
@@ -385,8 +415,7 @@ static orw_status sample(const orw_comm *comm, request *asked) {
     orw_status status;
     ORW_TRY(status, orw_plan_make(comm, asked->count, 1, &plan), done);
     ORW_TRY(status, open_models(asked, &m), done);
-    complete_solver(m.about, asked);
-    ORW_TRY(status, choose_solver(asked, &solver), done);
+    ORW_TRY(status, choose_solver(m.flow.network, m.about, asked, &solver), done);
     orw_network_shape(m.flow.network, &height, &width, &channels);
     const size_t D = (size_t)height * (size_t)width * (size_t)channels;
     const orw_space space = orw_space_resolve((orw_space){.flow = m.flow.network, .decoder = decoder_of(&m)});
@@ -435,6 +464,7 @@ int orw_cli_sample(int argc, char **argv) {
                                       {"--prompt", ORW_CLI_TEXT, &asked.prompt, 0, 0},
                                       {"--guidance", ORW_CLI_TEXT, &asked.guidance, 0, 0},
                                       {"--shift", ORW_CLI_TEXT, &asked.shift, 0, 0},
+                                      {"--clip", ORW_CLI_TEXT, &asked.clip, 0, 0},
                                       {"--prompts", ORW_CLI_TEXT, &asked.prompts, 0, 0},
                                       {"--decoder", ORW_CLI_TEXT, &asked.decoder, 0, 0},
                                       {"--tolerance", ORW_CLI_TEXT, &asked.tolerance, 0, 0},

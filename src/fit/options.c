@@ -154,7 +154,7 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.clamp", ORW_BOOL, "", "false", 0, 0, NULL,
      "cut the pixels of samples off at black and white, -1 and 1, before they are scored, learnt or measured, as the "
-     "authors' code does",
+     "authors' code does. In a flow of pixels the default is true",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip|worst",
      "a sample whose reward or loss is not finite: stop names its round, index and seed; skip leaves it out; "

@@ -1,5 +1,6 @@
 /* field.c - a velocity field, evaluated for a batch: by itself, or as the right-hand side of an ODE, with guidance. */
 #include "orw/diffusion.h"
+#include "orw/private/solver.h"
 #include "solver.h"
 
 #include <stdlib.h>
@@ -34,14 +35,14 @@ orw_tensor *orw_field_guided(const orw_field *field, double guidance, orw_tape *
     return orw_add(tape, orw_scale(tape, none, (float)(1 - guidance)), orw_scale(tape, conditioned, (float)guidance));
 }
 
-orw_status orw_flow_open(const orw_field *field, orw_tape *tape, int batch, const int *conditions, double guidance,
-                         orw_flow *flow) {
+orw_status orw_flow_open(const orw_field *field, orw_tape *tape, int batch, const int *conditions,
+                         const orw_solver *solver, orw_flow *flow) {
     int height, width, channels;
     orw_network_shape(field->network, &height, &width, &channels);
-    *flow = (orw_flow){.field = field, .tape = tape, .batch = batch, .conditions = conditions, .guidance = guidance};
+    *flow = (orw_flow){.field = field, .tape = tape, .batch = batch, .conditions = conditions, .solver = solver};
     flow->count = (size_t)batch * (size_t)height * (size_t)width * (size_t)channels;
     flow->times = malloc(((size_t)batch + 1) * sizeof *flow->times);
-    const bool guided = orw_field_is_guided(field, guidance, conditions);
+    const bool guided = orw_field_is_guided(field, solver->guidance, conditions);
     const size_t labelled = (size_t)batch * (size_t)orw_network_condition_width(field->network);
     if (guided) {
         flow->empty = malloc(labelled * sizeof *flow->empty);
@@ -65,11 +66,21 @@ void orw_flow_close(orw_flow *flow) {
     flow->empty = NULL;
 }
 
-static const float *evaluate(orw_flow *flow, const float *x, const int *conditions) {
+static orw_tensor *evaluate(orw_flow *flow, const float *x, const int *conditions) {
     orw_tape_begin(flow->tape, false);
-    const orw_tensor *v = orw_field_velocity(flow->field, flow->tape, NULL, flow->batch, flow->times, x, conditions);
     flow->evaluations += flow->batch;
-    return v ? v->data : NULL;
+    return orw_field_velocity(flow->field, flow->tape, NULL, flow->batch, flow->times, x, conditions);
+}
+
+static orw_tensor *evaluate_guided(orw_flow *flow, const float *x) {
+    const orw_tensor *none = evaluate(flow, x, flow->empty);
+    const float g = (float)flow->solver->guidance;
+    if (!none) return NULL;
+    memcpy(flow->mixed, none->data, flow->count * sizeof *flow->mixed);
+    const orw_tensor *conditioned = evaluate(flow, x, flow->conditions);
+    if (!conditioned) return NULL;
+    for (size_t i = 0; i < flow->count; i++) flow->mixed[i] += g * (conditioned->data[i] - flow->mixed[i]);
+    return orw_tape_view(flow->tape, flow->mixed, NULL, conditioned->rank, conditioned->shape);
 }
 
 /* Where v is (x - predicted noise) / t, the network's error at t = 0 counts 160 times or more. No loss reaches there,
@@ -92,13 +103,7 @@ const float *orw_flow_velocity(orw_flow *flow, double t, const float *x) {
         x = flow->later;
     }
     for (int i = 0; i < flow->batch; i++) flow->times[i] = (float)t;
-    if (!flow->mixed) return evaluate(flow, x, flow->conditions);
-    const float *none = evaluate(flow, x, flow->empty);
-    const float g = (float)flow->guidance;
-    if (!none) return NULL;
-    memcpy(flow->mixed, none, flow->count * sizeof *none);
-    const float *conditioned = evaluate(flow, x, flow->conditions);
-    if (!conditioned) return NULL;
-    for (size_t i = 0; i < flow->count; i++) flow->mixed[i] += g * (conditioned[i] - flow->mixed[i]);
-    return flow->mixed;
+    orw_tensor *v = flow->mixed ? evaluate_guided(flow, x) : evaluate(flow, x, flow->conditions);
+    v = orw_solver_clip(flow->solver, flow->tape, flow->times, x, v);
+    return v ? v->data : NULL;
 }

@@ -37,7 +37,7 @@ static orw_status draw_ode(const orw_sampler *self, const orw_field *policy, orw
     ORW_LOCAL(orw_free) orw_network *folded = NULL;
     ORW_CALL(orw_network_fold(policy->network, policy->values, tape, &folded));
     const orw_field fixed = {folded ? folded : policy->network, policy->values};
-    ORW_CALL(orw_flow_open(&fixed, tape, rollout->count, conditions, solver->guidance, &flow));
+    ORW_CALL(orw_flow_open(&fixed, tape, rollout->count, conditions, solver, &flow));
     orw_status status = follow_ode(&flow, solver, rollout);
     if (evaluations) *evaluations += flow.evaluations;
     orw_flow_close(&flow);
@@ -50,11 +50,13 @@ orw_sampler orw_sampler_ode(const orw_solver *solver) {
 
 orw_status orw_sampler_from_config(const orw_config *config, orw_sampler *sampler) {
     orw_solver solver;
-    if (strcmp(orw_config_text(config, "sampler.kind"), "sde") == 0)
-        return orw_sampler_sde(orw_config_int(config, "sampler.steps"), orw_config_real(config, "sampler.noise"),
-                               orw_config_int(config, "sampler.window"),
-                               orw_config_int(config, "sampler.window_rounds"), sampler);
     ORW_CALL(orw_solver_from_config(config, &solver));
     *sampler = orw_sampler_ode(&solver);
+    if (strcmp(orw_config_text(config, "sampler.kind"), "sde") != 0) return ORW_OK;
+    ORW_CALL(orw_sampler_sde(orw_config_int(config, "sampler.steps"), orw_config_real(config, "sampler.noise"),
+                             orw_config_int(config, "sampler.window"), orw_config_int(config, "sampler.window_rounds"),
+                             sampler));
+    sampler->solver.clip = solver.clip;
+    sampler->solver.threshold = solver.threshold;
     return ORW_OK;
 }

@@ -5,14 +5,17 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/diffusion.h"
 #include "orw/local.h"
+#include "orw/pipeline.h"
 #include "orw/private/fold.h"
+#include "orw/private/solver.h"
 
 const orw_option orw_solver_options[] = {
     {"solver.kind", ORW_CHOICE, "", "midpoint", 0, 0, "euler|midpoint|heun|ab2|ab3|adaptive|abm",
      "ODE solver. Midpoint and heun evaluate the network twice per step; ab2 and ab3 (Adams-Bashforth) once, plus once "
      "at the start; abm (a predictor-corrector on unequal steps, the best for photographs) once. Few Euler steps lose "
-     "variance round after round",
+     "variance round after round. A diffusion model's default is abm with 14 steps",
      ORW_STAGE_EVALUATE},
     {"solver.steps", ORW_INT, "steps", "8", 1, 10000, NULL,
      "steps from t = 0 to t = 1; adaptive: the first step tried is 1 / steps", ORW_STAGE_EVALUATE},
@@ -26,6 +29,14 @@ const orw_option orw_solver_options[] = {
      "s of Stable Diffusion 3's times, 1 - t = s u / (1 + (s - 1) u), more of them near noise; 1: equal steps; 0: the "
      "model's own, 1 where it has none",
      ORW_STAGE_EVALUATE},
+    {"solver.clip", ORW_REAL, "", "0", 0, 1e9, NULL,
+     "clip the predicted image, x + (1 - t) v, to this magnitude, in sampling and in the loss; 0: off. A diffusion "
+     "model's default is what its scheduler does (docs/models.md)",
+     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+    {"solver.threshold", ORW_REAL, "", "0", 0, 1, NULL,
+     "dynamic thresholding: clip to this quantile of the image's magnitudes, kept between 1 and solver.clip, and "
+     "divide by it; 0: off. A diffusion model's default is what its scheduler does",
+     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
     {"sampler.kind", ORW_CHOICE, "", "ode", 0, 0, "ode|sde",
      "how flow_grpo and ddpo draw training samples; they need sde: stochastic steps, without guidance. Other methods "
      "and all evaluations use solver.*",
@@ -42,14 +53,29 @@ const orw_option orw_solver_options[] = {
      "sde: rounds until the window advances by one step, cyclically; 0: never", ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
+static const char *const names[] = {
+    [ORW_EULER] = "euler", [ORW_MIDPOINT] = "midpoint", [ORW_HEUN] = "heun", [ORW_AB2] = "ab2",
+    [ORW_AB3] = "ab3",     [ORW_ADAPTIVE] = "adaptive", [ORW_ABM] = "abm"};
+
+const char *orw_solver_name(orw_solver_kind kind) {
+    return names[kind];
+}
+
+orw_solver orw_solver_default(const orw_network *network) {
+    orw_solver solver = {.kind = ORW_MIDPOINT, .steps = 8, .tolerance = ORW_TOLERANCE, .guidance = 1};
+    if (!orw_network_is_diffusion(network)) return solver;
+    solver.kind = ORW_ABM;
+    solver.steps = 14;
+    orw_pipeline_clipping(network, &solver.clip, &solver.threshold);
+    return solver;
+}
+
 orw_status orw_solver_parse(const char *name, int steps, orw_solver *solver) {
-    static const char *const names[] = {
-        [ORW_EULER] = "euler", [ORW_MIDPOINT] = "midpoint", [ORW_HEUN] = "heun", [ORW_AB2] = "ab2",
-        [ORW_AB3] = "ab3",     [ORW_ADAPTIVE] = "adaptive", [ORW_ABM] = "abm"};
     if (steps < 1) return orw_error(ORW_ERR_INPUT, "solver steps: found %d, expected at least 1", steps);
     for (int kind = 0; kind < (int)(sizeof names / sizeof *names); kind++)
         if (strcmp(name, names[kind]) == 0) {
-            *solver = (orw_solver){(orw_solver_kind)kind, steps, ORW_TOLERANCE, 1, 0};
+            *solver =
+                (orw_solver){.kind = (orw_solver_kind)kind, .steps = steps, .tolerance = ORW_TOLERANCE, .guidance = 1};
             return ORW_OK;
         }
     return orw_error(ORW_ERR_INPUT, "solver: found '%s', expected euler, midpoint, heun, ab2, ab3, abm or adaptive",
@@ -70,6 +96,11 @@ orw_status orw_solver_from_config(const orw_config *config, orw_solver *solver) 
     solver->tolerance = orw_config_real(config, "solver.tolerance");
     solver->guidance = orw_config_real(config, "solver.guidance");
     solver->shift = orw_config_real(config, "solver.shift");
+    solver->clip = orw_config_real(config, "solver.clip");
+    solver->threshold = orw_config_real(config, "solver.threshold");
+    if (solver->threshold > 0 && solver->clip == 0)
+        return orw_error(ORW_ERR_INPUT, "solver.threshold: found %g, expected it with a solver.clip above 0",
+                         solver->threshold);
     return solver->shift > 0 ? check_steps(solver, solver->shift) : ORW_OK;
 }
 
@@ -163,7 +194,7 @@ orw_status orw_solve(const orw_field *field, orw_tape *tape, const orw_solver *s
     ORW_LOCAL(orw_free) orw_network *folded = NULL;
     ORW_CALL(orw_network_fold(field->network, field->values, tape, &folded));
     const orw_field fixed = {folded ? folded : field->network, field->values};
-    ORW_CALL(orw_flow_open(&fixed, tape, batch, conditions, solver->guidance, &flow));
+    ORW_CALL(orw_flow_open(&fixed, tape, batch, conditions, solver, &flow));
     orw_status status =
         solver->kind == ORW_ADAPTIVE ? orw_solve_adaptive(&flow, solver, x) : solve_fixed_steps(&flow, solver, x);
     if (evaluations) *evaluations += flow.evaluations;

@@ -10,18 +10,18 @@ typedef struct orw_flow {
     orw_tape *tape;
     int batch;
     const int *conditions;
-    double guidance;     /* 1: none */
-    int *empty;          /* the empty condition of the batch; NULL without guidance */
-    float *mixed;        /* [count] with guidance */
-    size_t count;        /* batch * D */
-    int64_t evaluations; /* made so far, summed over samples */
-    float *times;        /* [batch] */
+    const orw_solver *solver; /* its guidance and clipping */
+    int *empty;               /* the empty condition of the batch; NULL without guidance */
+    float *mixed;             /* [count] with guidance */
+    size_t count;             /* batch * D */
+    int64_t evaluations;      /* made so far, summed over samples */
+    float *times;             /* [batch] */
     float *past;     /* [2 or 4, count]: v at the steps before, of rules that use it again; NULL: no step made yet */
     double earliest; /* v at an earlier t is taken at this one, where the path's noise has got by then */
     float *later;    /* [count]: that point; NULL while `earliest` is 0 */
 } orw_flow;
-orw_status orw_flow_open(const orw_field *field, orw_tape *tape, int batch, const int *conditions, double guidance,
-                         orw_flow *flow);
+orw_status orw_flow_open(const orw_field *field, orw_tape *tape, int batch, const int *conditions,
+                         const orw_solver *solver, orw_flow *flow);
 void orw_flow_close(orw_flow *flow);
 /* Before steps of which the first ends at this time. */
 orw_status orw_flow_begin(orw_flow *flow, double first_step);

@@ -100,7 +100,7 @@ static orw_status draw_sde(const orw_sampler *self, const orw_field *policy, orw
     if (rollout->capacity && self->solver.steps > rollout->capacity)
         return orw_error(ORW_ERR_INTERNAL, "%d steps do not fit into a rollout of %d", self->solver.steps,
                          rollout->capacity);
-    ORW_CALL(orw_flow_open(policy, tape, rollout->count, conditions, 1, &flow));
+    ORW_CALL(orw_flow_open(policy, tape, rollout->count, conditions, &self->solver, &flow));
     float *noise = malloc((rollout->D + 1) * sizeof *noise);
     orw_status status = noise ? follow_sde(self, &flow, stream, noise, rollout)
                               : orw_error(ORW_ERR_SYSTEM, "no memory to draw %d samples", rollout->count);

@@ -49,7 +49,8 @@ orw_status orw_straightness(const orw_field *field, orw_tape *tape, int steps, i
     if (batch < 1 || steps < 1)
         return orw_error(ORW_ERR_INPUT, "straightness: found %d samples and %d steps, expected at least 1", batch,
                          steps);
-    ORW_CALL(orw_flow_open(field, tape, batch, conditions, 1, &flow));
+    const orw_solver plain = {.guidance = 1};
+    ORW_CALL(orw_flow_open(field, tape, batch, conditions, &plain, &flow));
     float *x = malloc(3 * flow.count * sizeof *x);
     double *sums = calloc((size_t)batch, sizeof *sums);
     orw_status status =
@@ -115,8 +116,8 @@ orw_status orw_trajectory_distance(const orw_field *v, const orw_field *w, orw_t
     const int steps = solver->kind == ORW_ADAPTIVE ? 100 : solver->steps;
     orw_flow first = {0}, second = {0};
     float *path = NULL;
-    orw_status status = orw_flow_open(v, tape, batch, conditions, solver->guidance, &first);
-    if (status == ORW_OK) status = orw_flow_open(w, tape, batch, conditions, solver->guidance, &second);
+    orw_status status = orw_flow_open(v, tape, batch, conditions, solver, &first);
+    if (status == ORW_OK) status = orw_flow_open(w, tape, batch, conditions, solver, &second);
     if (status == ORW_OK && !(path = malloc((3 * first.count + 1) * sizeof *path)))
         status = orw_error(ORW_ERR_SYSTEM, "no memory for the paths of %d samples", batch);
     for (int i = 0; i < batch; i++) each[i] = 0;

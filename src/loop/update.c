@@ -120,6 +120,7 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
         .D = batch->D,
         .conditions = lesson.conditions,
         .guidance = state->sampler.solver.guidance,
+        .solver = &state->sampler.solver,
         .weight = lesson.weight,
         .present = lesson.factor,
         .common_weight = lesson.common_weight,

@@ -1,6 +1,7 @@
 /* terms.c - the velocities that a method's loss asks for, each computed at most once per shard. */
 #include "orw/private/terms.h"
 #include "orw/diffusion.h"
+#include "orw/private/solver.h"
 
 #include <math.h>
 #include <string.h>
@@ -152,14 +153,15 @@ const float *orw_terms_present(const orw_terms *terms) {
     return terms->present;
 }
 
-/* The velocity that the samples follow, guidance included: were they drawn with it and v trained without, every refresh
- * would guide them once more. Forward passes are counted per sample. */
+/* The velocity that the samples follow, guidance and clipping included: were they drawn with guidance and v trained
+ * without, every refresh would guide them once more. Forward passes are counted per sample. */
 static orw_tensor *velocity(orw_terms *terms, float *values, orw_tape *tape, float *gradient) {
     const orw_field field = {terms->network, values};
     const int passes = orw_field_is_guided(&field, terms->guidance, terms->conditions) ? 2 : 1;
     terms->report[ORW_REPORT_EVALUATIONS] += (float)(passes * terms->count);
     orw_tensor *v =
         orw_field_guided(&field, terms->guidance, tape, gradient, terms->count, terms->t, terms->xt, terms->conditions);
+    v = orw_solver_clip(terms->solver, tape, terms->t, terms->xt, v);
     return terms->damping ? orw_scale_samples(tape, v, terms->damping) : v;
 }
 

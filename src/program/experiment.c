@@ -124,6 +124,7 @@ static orw_status make_measures(orw_experiment *self) {
     if (self->judge_section) ORW_CALL(make_model(self, self->judge_section, &self->judge));
     ORW_CALL(orw_comm_agree(self->program->comm, open_observer(self)));
     frame_runs(self);
+    ORW_CALL(orw_run_choose_defaults(&self->runs));
     return orw_scores_share(self);
 }
 

@@ -55,6 +55,11 @@ orw_status orw_groups_each(const orw_config *config, orw_member_body body, void 
 /* The same for those that --run names. */
 orw_status orw_groups_chosen(const orw_config *config, orw_member_body body, void *context);
 
+/* ---- defaults.c */
+
+/* Gives the keys ORW_KEYS_OF_MODEL their defaults, once the frame has its network and parents. Collective. */
+orw_status orw_run_choose_defaults(const orw_run_frame *frame);
+
 /* ---- basis.c */
 
 /* The configuration as file and --set have it, without the keys that groups set. */

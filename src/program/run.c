@@ -114,7 +114,8 @@ static orw_status tell_deciding(const orw_variant *variant, orw_dictionary *abou
 
 /* `orw sample` draws from a policy as it was evaluated. */
 static orw_status describe_solver(const orw_config *config, orw_dictionary *about) {
-    static const char *const keys[] = {"solver.kind", "solver.steps", "solver.tolerance", "solver.shift"};
+    static const char *const keys[] = {"solver.kind",  "solver.steps", "solver.tolerance",
+                                       "solver.shift", "solver.clip",  "solver.threshold"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
         if (orw_config_has(config, keys[i]))
             ORW_CALL(orw_dictionary_set(about, keys[i], "%s", orw_config_raw(config, keys[i])));

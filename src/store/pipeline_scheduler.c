@@ -1,6 +1,8 @@
-/* pipeline_scheduler.c - of a scheduler_config.json, what the network was trained on. */
+/* pipeline_scheduler.c - of a scheduler_config.json, what the network was trained on, and how it is clipped. */
 #include <string.h>
 
+#include "orw/diffusion.h"
+#include "orw/local.h"
 #include "pipeline_config.h"
 
 /* How diffusers' samplers step: nothing that the network has learnt. A scheduler that was made from another one's
@@ -44,6 +46,26 @@ static orw_status take(const char *path, const char *key, const json_t *value, o
     return orw_dictionary_set(description, key, "%s", text);
 }
 
+static double number_or(const json_t *config, const char *key, double otherwise) {
+    const json_t *value = json_object_get(config, key);
+    return value && !json_is_null(value) ? json_number_value(value) : otherwise;
+}
+
+static orw_status check_bound(const char *path, const json_t *config, const char *key, double most) {
+    const double value = number_or(config, key, 1);
+    if (value > 0 && value <= most) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: %s: expected a number above 0, and at most %g", path, key, most);
+}
+
+static orw_status check_clipping(const char *path, const json_t *config) {
+    if (json_is_true(json_object_get(config, "thresholding"))) {
+        ORW_CALL(check_bound(path, config, "sample_max_value", 1e9));
+        return check_bound(path, config, "dynamic_thresholding_ratio", 1);
+    }
+    return json_is_false(json_object_get(config, "clip_sample")) ? ORW_OK
+                                                                 : check_bound(path, config, "clip_sample_range", 1e9);
+}
+
 orw_status orw_pipeline_take_scheduler(const char *path, json_t *config, orw_dictionary *description) {
     const char *class = json_string_value(json_object_get(config, "_class_name")), *key;
     const bool matches = class && strncmp(class, "FlowMatch", strlen("FlowMatch")) == 0;
@@ -64,8 +86,57 @@ orw_status orw_pipeline_take_scheduler(const char *path, json_t *config, orw_dic
             return orw_error(ORW_ERR_INPUT, "%s: %s: this option of a scheduler is not supported", path, key);
         ORW_CALL(take(path, key, value, description));
     }
-    if (!flows) return ORW_OK;
+    if (!flows) return check_clipping(path, config);
     if ((value = json_object_get(config, matches ? "shift" : "flow_shift")))
         ORW_CALL(take(path, "shift", value, description));
     return orw_dictionary_set(description, "prediction_type", "flow_prediction");
+}
+
+json_t *orw_pipeline_own_scheduler(const orw_dictionary *description) {
+    const char *text = orw_dictionary_get(description, ORW_NOTE_SCHEDULER);
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *said = NULL;
+    ORW_LOCAL(json_destroy) json_t *config = NULL;
+    if (!text || orw_json_parse("", text, strlen(text), &config) != ORW_OK || orw_dictionary_create(&said) != ORW_OK ||
+        orw_pipeline_take_scheduler("", config, said) != ORW_OK)
+        return NULL;
+    for (int i = 0; i < orw_dictionary_size(said); i++) {
+        const char *key, *value;
+        orw_dictionary_at(said, i, &key, &value);
+        const char *ours = orw_dictionary_get(description, key);
+        if (!ours || strcmp(ours, value) != 0) return NULL;
+    }
+    return json_incref(config);
+}
+
+/* The class that samples: the one that model_index.json names, which a DDIMPipeline replaces by its own. */
+static const char *sampling_class(const json_t *index, const json_t *config) {
+    if (says(index, "_class_name", "DDIMPipeline")) return "DDIMScheduler";
+    const char *class = json_string_value(json_array_get(json_object_get(index, "scheduler"), 1));
+    if (!class) class = json_string_value(json_object_get(config, "_class_name"));
+    return class ? class : "DDPMScheduler";
+}
+
+/* A scheduler that was made from another one's configuration has these keys too, even if its class ignores them. */
+void orw_pipeline_clipping(const orw_network *network, double *clip, double *threshold) {
+#define DDPM_AND_DDIM "DDPMScheduler|DDIMScheduler|DDPMParallelScheduler|DDIMParallelScheduler|"
+    static const char clips_by_default[] = DDPM_AND_DDIM "RePaintScheduler|UnCLIPScheduler",
+                      clips_on_request[] = "HeunDiscreteScheduler|LCMScheduler",
+                      thresholds[] =
+                          DDPM_AND_DDIM "DEISMultistepScheduler|DPMSolverMultistepScheduler|LCMScheduler|"
+                                        "DPMSolverSinglestepScheduler|SASolverScheduler|UniPCMultistepScheduler";
+    const orw_dictionary *description = orw_network_description(network);
+    ORW_LOCAL(json_destroy) json_t *config = orw_pipeline_own_scheduler(description);
+    const char *text = config ? orw_dictionary_get(description, ORW_NOTE_PIPELINE) : NULL;
+    ORW_LOCAL(json_destroy) json_t *index = text ? json_loads(text, 0, NULL) : NULL;
+    if (!config) config = orw_pipeline_config(network, true);
+    const char *class = sampling_class(index, config);
+    const json_t *asked = json_object_get(config, "clip_sample");
+    *clip = *threshold = 0;
+    if (json_is_true(json_object_get(config, "thresholding")) && orw_is_choice(thresholds, class)) {
+        *clip = number_or(config, "sample_max_value", 1);
+        *threshold = number_or(config, "dynamic_thresholding_ratio", 0.995);
+    } else if (orw_is_choice(clips_by_default, class) ? !asked || json_is_true(asked)
+                                                      : json_is_true(asked) && orw_is_choice(clips_on_request, class)) {
+        *clip = number_or(config, "clip_sample_range", 1);
+    }
 }

@@ -33,27 +33,6 @@ orw_status orw_pipeline_save_config(const char *path, const orw_network *network
     return write_json(path, orw_pipeline_config(network, false));
 }
 
-static void json_destroy(json_t **value) {
-    json_decref(*value);
-}
-
-/* The scheduler that the network came with; NULL: none, or somebody has since given it another schedule. */
-static json_t *own_scheduler(const orw_dictionary *description) {
-    const char *text = orw_dictionary_get(description, ORW_NOTE_SCHEDULER);
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *said = NULL;
-    ORW_LOCAL(json_destroy) json_t *config = NULL;
-    if (!text || orw_json_parse("", text, strlen(text), &config) != ORW_OK || orw_dictionary_create(&said) != ORW_OK ||
-        orw_pipeline_take_scheduler("", config, said) != ORW_OK)
-        return NULL;
-    for (int i = 0; i < orw_dictionary_size(said); i++) {
-        const char *key, *value;
-        orw_dictionary_at(said, i, &key, &value);
-        const char *ours = orw_dictionary_get(description, key);
-        if (!ours || strcmp(ours, value) != 0) return NULL;
-    }
-    return json_incref(config);
-}
-
 static orw_status write_note(const char *path, const char *text) {
     return orw_replace_file(path, text, strlen(text));
 }
@@ -61,7 +40,7 @@ static orw_status write_note(const char *path, const char *text) {
 /* The scheduler and the pipeline's class as they came, so that diffusers samples as it did. */
 static orw_status write_sampler(char path[ENTRIES][ORW_OUTPUT], const orw_network *network) {
     const orw_dictionary *description = orw_network_description(network);
-    ORW_LOCAL(json_destroy) json_t *config = own_scheduler(description);
+    ORW_LOCAL(json_destroy) json_t *config = orw_pipeline_own_scheduler(description);
     const char *index = config ? orw_dictionary_get(description, ORW_NOTE_PIPELINE) : NULL;
     if (config) {
         ORW_CALL(write_note(path[SCHEDULE], orw_dictionary_get(description, ORW_NOTE_SCHEDULER)));

@@ -4,23 +4,21 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/local.h"
 #include "orw/private/checkpoint_slices.h"
 #include "run.h"
 
 /* The code and the machine: whoever computed a result's every bit. */
 static orw_status tell_maker(const orw_dictionary *about, char **text) {
     static const char *const keys[][2] = {
-        {"sources", "sources"}, {"isa", "isa"}, {"cpu", "cpu"}, {"blas core", "blas_core"}};
-    const char *value[4];
-    for (int i = 0; i < 4; i++) {
-        value[i] = orw_dictionary_get(about, keys[i][0]);
-        if (!value[i]) value[i] = "unknown";
+        {"sources", "sources"}, {"isa", "isa"}, {"cpu", "cpu"}, {"blas core", "blas_core"}, {"version", "version"}};
+    char lines[ORW_FORMATTED] = "";
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
+        const char *value = orw_dictionary_get(about, keys[i][0]);
+        orw_append(lines, sizeof lines, "%s = %s\n", keys[i][1], value ? value : "unknown");
     }
-    if (asprintf(text, "%s = %s\n%s = %s\n%s = %s\n%s = %s\n", keys[0][1], value[0], keys[1][1], value[1], keys[2][1],
-                 value[2], keys[3][1], value[3]) >= 0)
-        return ORW_OK;
-    *text = NULL;
-    return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    *text = strdup(lines);
+    return *text ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "out of memory");
 }
 
 orw_status orw_work_open(const orw_place *place, const char *unit, const int64_t *done, int64_t goal, orw_work *work) {

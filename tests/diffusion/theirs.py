@@ -1,8 +1,10 @@
-"""theirs.py make DIR | schedules DIR | draw FOLDER - diffusers' side of the tests here.
+"""theirs.py make DIR | schedules DIR | clipping DIR | draw FOLDER | cards DIR - diffusers' side of the tests here.
 
 make: writes the small pipelines beside this file, with random weights and a reference.h5 each (diffusers 0.43 made them).
 schedules: writes DIR/schedules, other schedulers for the U-Net of DIR/noise and what diffusers computes with them.
-draw: runs a DDPMPipeline on FOLDER and prints the shape of its images."""
+clipping: writes DIR/schedules/clipping.*, schedulers and the images that they predict from one noisy image.
+draw: runs a DDPMPipeline on FOLDER and prints the shape of its images.
+cards: runs the code of each DIR/*/pipeline/README.md, and prints how many images it drew and their largest magnitude."""
 import json
 import sys
 from pathlib import Path
@@ -84,10 +86,43 @@ def schedules(folder):
     (out / "others.jsonl").write_text("".join(json.dumps(json.loads(s.to_json_string())) + "\n" for s in made))
 
 
+def clipping(folder):
+    from safetensors.torch import save_file
+    torch.manual_seed(3)
+    out, usual, dynamic = Path(folder) / "schedules", DDPMScheduler().config, {"thresholding": True, "sample_max_value": 3.0}
+    made = [DDPMScheduler(), DDIMScheduler(clip_sample_range=0.5), DDPMScheduler(clip_sample=False),
+            DDIMScheduler(**dynamic, dynamic_thresholding_ratio=0.8), DDPMScheduler(**dynamic),
+            diffusers.DPMSolverMultistepScheduler.from_config(usual), diffusers.DPMSolverMultistepScheduler(**dynamic)]
+    z, noise = torch.randn(2, 2, 3, 8, 8) * torch.tensor([0.1, 0.6])[:, None, None, None]
+    saved = {"t": [], "x": [], "v": [], "image": []}
+    for scheduler in made:
+        scheduler.set_timesteps(10)
+        step = scheduler.timesteps[6]
+        if isinstance(scheduler, diffusers.DPMSolverMultistepScheduler):
+            scheduler._init_step_index(step)
+            image = scheduler.convert_model_output(noise, sample=z)
+        else:
+            image = scheduler.step(noise, step, z).pred_original_sample
+        alpha, sigma = scheduler.alphas_cumprod[step].sqrt(), (1 - scheduler.alphas_cumprod[step]).sqrt()
+        t, x = alpha / (alpha + sigma), z / (alpha + sigma)
+        for values, value in zip(saved.values(), (t.expand(2), x, (x - noise) / t, image)):
+            values.append(value)
+    save_file({name: torch.stack(values) for name, values in saved.items()}, out / "clipping.safetensors")
+    (out / "clipping.jsonl").write_text("".join(json.dumps(json.loads(s.to_json_string())) + "\n" for s in made))
+
+
+def cards(folder):
+    for card in sorted(Path(folder).glob("*/pipeline/README.md")):
+        names = {}
+        torch.manual_seed(4)
+        exec(card.read_text().split("```python")[1].split("```")[0].replace("path/to/this/folder", str(card.parent)), names)
+        print(card.parts[-3], len(names["images"]), f"{names['x'].abs().max():.2f}")
+
+
 def draw(folder):
     images = DDPMPipeline.from_pretrained(folder)(num_inference_steps=3, output_type="np").images
     assert np.isfinite(images).all()
     print(images.shape)
 
 
-{"make": make, "schedules": schedules, "draw": draw}[sys.argv[1]](sys.argv[2])
+{"make": make, "schedules": schedules, "clipping": clipping, "draw": draw, "cards": cards}[sys.argv[1]](sys.argv[2])

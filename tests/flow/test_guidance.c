@@ -57,7 +57,7 @@ static void test_guidance(orw_tape *tape) {
        "every sample has its own condition, or none");
     static const double strengths[] = {0, 1, 2.5};
     for (int g = 0; g < 3; g++) {
-        const orw_solver solver = {ORW_EULER, 1, 0, strengths[g], 0};
+        const orw_solver solver = {ORW_EULER, 1, 0, .guidance = strengths[g]};
         int64_t evaluations = 0;
         for (int i = 0; i < B * D; i++)
             expected[i] = x0[i] + none[i] + (float)strengths[g] * (conditioned[i] - none[i]);
@@ -68,7 +68,7 @@ static void test_guidance(orw_tape *tape) {
         ok(evaluations == (strengths[g] == 1 ? B : 2 * B), "in %s", strengths[g] == 1 ? "one pass" : "two passes");
     }
     memcpy(x, x0, sizeof x);
-    const orw_solver adaptive = {ORW_ADAPTIVE, 4, 1e-4, 2, 0}, fine = {ORW_HEUN, 64, 0, 2, 0};
+    const orw_solver adaptive = {ORW_ADAPTIVE, 4, 1e-4, .guidance = 2}, fine = {ORW_HEUN, 64, 0, .guidance = 2};
     memcpy(expected, x0, sizeof x);
     ok(orw_solve(&field, tape, &adaptive, B, x, conditions, NULL) == ORW_OK &&
            orw_solve(&field, tape, &fine, B, expected, conditions, NULL) == ORW_OK && apart(x, expected) < 1e-2,
@@ -95,7 +95,7 @@ static float *linear_field(const orw_network *network, float slope, float shift)
 
 static void test_trajectory(orw_tape *tape) {
     const float x0[4] = {1, -2, 0.5f, 3};
-    const orw_solver solver = {ORW_EULER, 200, 0, 1, 0};
+    const orw_solver solver = {ORW_EULER, 200, 0, .guidance = 1};
     double each[2], a = 0.7;
     orw_network *network = network_of("kind=mlp dimension=2 hidden=");
     if (!ok(network != NULL, "a linear field")) return;
@@ -112,7 +112,7 @@ static void test_trajectory(orw_tape *tape) {
        "the distance is taken on the first field's path (%.4f, expected %.4f)", each[0], own);
     ok(orw_trajectory_distance(&w, &v, tape, &solver, 2, x0, NULL, each) == ORW_OK && fabs(each[0] / other - 1) < 1e-3,
        "and not on the second's (%.4f, expected %.4f)", each[0], other);
-    const orw_solver adaptive = {ORW_ADAPTIVE, 1, 1e-4, 1, 0};
+    const orw_solver adaptive = {ORW_ADAPTIVE, 1, 1e-4, .guidance = 1};
     ok(orw_trajectory_distance(&v, &w, tape, &adaptive, 2, x0, NULL, each) == ORW_OK && fabs(each[0] / own - 1) < 1e-3,
        "by as many steps as it takes, where solver.steps is only the first one tried (%.4f)", each[0]);
     free(growing);

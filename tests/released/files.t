@@ -72,8 +72,8 @@ for version in "$ORW_ROOT"/tests/released/[0-9]*; do
     run "$orw" export-weights adapters.h5 merged.safetensors --merge
     is "$status" 0 "a file of adapters finds its base beside it: $err"
     if [ -e diffusion.h5 ]; then
-        "$orw" sample diffusion.h5 now.npy --count 4 --seed 3 --solver ab2 --steps 4 > log 2>&1 && same_pixels now.npy diffusion.npy
-        report $? "an imported diffusion model draws what it drew" || tap_show log "$(cat log)"
+        "$orw" sample diffusion.h5 now.npy --count 4 --seed 3 --solver ab2 --steps 4 --clip 0 > log 2>&1 && same_pixels now.npy diffusion.npy
+        report $? "an imported diffusion model draws what it drew, without clipping" || tap_show log "$(cat log)"
     fi
     if [ -e table ]; then
         for kind in latent table; do

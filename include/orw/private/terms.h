@@ -26,7 +26,8 @@ struct orw_terms {
     float *t, *xt, *u;                         /* [count], [count,D], [count,D] */
     float *gain, *deviation, *log_probability; /* [count] of a rollout's step; NULL on the path */
     const int *conditions;
-    double guidance; /* of the samples, and so of v, v_old and v_ref */
+    double guidance;          /* of the samples, and so of v, v_old and v_ref */
+    const orw_solver *solver; /* whose clipping they have likewise; NULL: none */
     const orw_time_law *time;
     double most_gain;  /* finetune.gain; 0: t has no weight */
     double projection; /* finetune.projection */
