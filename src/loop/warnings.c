@@ -59,9 +59,11 @@ static void warn_of_growth(const orw_finetune_state *state) {
     if (!method->online || method->compares || method->group) return;
     if (method->alpha == 0 || refreshes <= SHORT) return;
     if (method->control_variate == 0 || method->limit != ORW_LIMIT_NONE) return;
-    /* A partial control variate strays slowly enough for an adaptive alpha to hold it. */
-    if (method->control_variate <= 0.85 && orw_asks_for(state->setup->place->config, "finetune.target_distance"))
-        return;
+    /* A partial control variate strays slowly enough for an adaptive alpha to hold it, and so does a whole one where
+     * the sum of the learning rates is bounded. */
+    const orw_config *config = state->setup->place->config;
+    const double held = orw_asks_for(config, "finetune.decay_rounds") ? 1 : 0.85;
+    if (method->control_variate <= held && orw_asks_for(config, "finetune.target_distance")) return;
     const double share = growing_everywhere(method, state->batch);
     double taken = 0;
     if (share < few) return;
