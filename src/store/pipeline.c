@@ -32,6 +32,16 @@ bool orw_is_pipeline(const char *folder) {
     return is;
 }
 
+const char *orw_pipeline_class(const char *folder, char name[ORW_JSON_TEXT]) {
+    const char *index = ORW_FORMAT("%s/model_index.json", folder);
+    const char *path = orw_file_exists(index) ? index : ORW_FORMAT("%s/config.json", folder);
+    ORW_LOCAL(json_destroy) json_t *config = NULL;
+    const bool read = orw_file_exists(path) && orw_json_read(path, &config) == ORW_OK;
+    const char *class = read ? json_string_value(json_object_get(config, "_class_name")) : NULL;
+    snprintf(name, ORW_JSON_TEXT, "%s", class ? class : "");
+    return name;
+}
+
 static orw_status find_weights(const char *folder, char path[ORW_OUTPUT]) {
     ORW_CALL(orw_weights_find(ORW_FORMAT("%s/unet", folder), WEIGHTS, path));
     if (!*path) ORW_CALL(orw_weights_find(folder, WEIGHTS, path));
@@ -46,13 +56,14 @@ static orw_status find_weights(const char *folder, char path[ORW_OUTPUT]) {
 
 /* model_index.json: a U-Net of latents, or under a text encoder, draws no images by itself. */
 static orw_status refuse_others(const char *path, json_t *index, orw_dictionary *unused) {
-    const char *key;
+    const char *class = json_string_value(json_object_get(index, "_class_name")), *key;
     json_t *value;
     (void)unused;
     json_object_foreach(index, key, value) {
         if (json_is_string(json_array_get(value, 1)) && strcmp(key, "unet") != 0 && strcmp(key, "scheduler") != 0)
             return orw_error(ORW_ERR_INPUT,
-                             "%s: a pipeline of several networks (%s), expected unet and scheduler alone", path, key);
+                             "%s: found %s, a pipeline of several networks (%s), expected unet and scheduler alone",
+                             path, class ? class : "no class", key);
     }
     return ORW_OK;
 }

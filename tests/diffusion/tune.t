@@ -18,14 +18,15 @@ out_of_tune=$out
 "$orw" export-weights o/policy.h5 same/ > log
 run diff -r -x README.md same o/pipeline
 is "$status" 0 "which is the exported policy"
-like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: ../model.*Reward.*: .brightness.*14 steps .*abm' "its card names base, reward and sampler"
+like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: .model.*Reward.*: .brightness.*14 steps .*abm' "its card names base, reward and sampler"
 is "$(grep '^mean reward' o/pipeline/README.md)" "$(echo "$out_of_tune" | grep '^mean reward')" "and has the summary"
 
 run tune --out o --control
 is "$status $(grep -c exporting tap.err) $(grep -c '^control' o/pipeline/README.md)" "0 0 1" "a finished run is not exported again, but its card gets the control"
-sed -i '1a license: mit' o/pipeline/README.md
-run tune --out o
-is "$status $(grep -c '^control\|^license' o/pipeline/README.md)" "0 2" "without news the card stays as it is"
+sed -i 's/^- orw$/&\n- art\nlicense: mit/' o/pipeline/README.md
+run tune --out o --set evaluate.count=8
+is "$(grep '^win rate' o/pipeline/README.md)" "$(echo "$out" | grep '^win rate.*(8 samples')" "and a new evaluation of the same weights"
+is "$(sed -n 2,7p o/pipeline/README.md | xargs)" "library_name: diffusers tags: - orw - art license: mit ---" "the user's metadata stay"
 echo mine | tee o/pipeline/notes >> o/pipeline/README.md
 run tune --out o --seed 2
 run cmp same/unet/diffusion_pytorch_model.safetensors o/$weights
@@ -33,6 +34,10 @@ is "$status $(cat o/pipeline/notes) $(tail -n 1 o/pipeline/README.md)" "1 mine m
 base=o/pipeline
 fails 'pipeline.*input' "the folder cannot be its own base model" tune --out o
 base=''
+mkdir -p stopped/pipeline
+touch stopped/pipeline/README.md.partial
+run tune --out stopped
+exists stopped/$weights "an export that was killed at its first card is completed"
 
 mkdir -p fetched/models
 cp -r model fetched/models/tiny
@@ -85,8 +90,19 @@ else
     skip "siglip-base has not been fetched"
 fi
 mkdir earlier
-head -n 1 o/tune.conf > earlier/tune.conf
+{ head -n 1 o/tune.conf && printf 'reward = brightness\nbase.init = moved/model\n'; } > earlier/tune.conf
+cp -r earlier other
+sed -i 's/brightness/jpeg_size/' other/tune.conf
+run tune --out other --prepare
+is "$(variate other)" "$(variate o)" "another run in a folder of 0.4.0 gets today's defaults"
 run tune --out earlier --prepare
 run tune --out earlier --prepare
-is "$status $(variate earlier)$(grep target_ess earlier/tune.conf)" "0 weight.target_ess = 0.08" "a folder of 0.4.0 keeps that version's defaults"
+is "$status $(variate earlier)$(grep target_ess earlier/tune.conf)" "0 weight.target_ess = 0.08" "the run that 0.4.0 began keeps that version's defaults"
+
+base=model/unet/diffusion_pytorch_model.safetensors
+fails 'orw import' "weights alone are sent to the import" tune --out refused
+mkdir flux
+echo '{"_class_name": "FluxPipeline"}' > flux/model_index.json
+base=flux
+fails 'FluxPipeline' "a pipeline without a U-Net is refused by its class" tune --out refused
 done_testing

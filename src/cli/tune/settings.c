@@ -11,6 +11,7 @@
 #include "orw/named.h"
 #include "orw/pipeline.h"
 #include "orw/private/blend.h"
+#include "orw/private/redact.h"
 #include "orw/store.h"
 #include "orw/textfile.h"
 #include "tune.h"
@@ -29,16 +30,10 @@ static orw_status read_defaults(task of, tune_settings *settings) {
                                            [DIFFUSION] = {"tune-diffusion", "adaptive-diffusion"},
                                            [TEXT] = {"tune-text", "adaptive-diffusion"}};
     if (settings->earlier_defaults && of != TABLE)
-        orw_log("this --out keeps the defaults of version 0.4.0; a new one gets those that damage the pictures less");
+        orw_log("this run keeps the defaults of version 0.4.0; another --out gets those that damage the pictures less");
     orw_format(settings->defaults, "%s/examples/%s.conf", orw_source_directory(),
                names[of][settings->earlier_defaults]);
     return orw_tune_read_keys(settings->defaults, settings->keys);
-}
-
-static bool has_earlier_defaults(const char *out) {
-    ORW_LOCAL(orw_free) char *text = NULL;
-    return orw_text_read(ORW_FORMAT("%s/tune.conf", out), 1 << 20, &text) == ORW_OK && strstr(text, TUNE_HEADING) &&
-           !strstr(text, TUNE_DEFAULTS);
 }
 
 /* ---------------------------------------------------------------- the source ------------------------------------ */
@@ -78,13 +73,30 @@ static orw_status start_from_data(const char *kind, const char *path, tune_setti
     return orw_dictionary_set(settings->keys, "data.set", "%s:%s", kind, path);
 }
 
+/* Weights that need `orw import` first, and models of diffusers other than a U-Net. */
+static orw_status check_imported(const char *source, const char *path) {
+    char class[ORW_JSON_TEXT];
+    if (ends_with(path, ".safetensors") || ends_with(path, ".safetensors.index.json"))
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: found weights alone, expected the folder of their pipeline, or the model file that `orw "
+                         "import` makes of them",
+                         source);
+    if (orw_is_pipeline(path) || !*orw_pipeline_class(path, class)) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "%s: found a %s, expected a pipeline with one UNet2DModel; for Stable Diffusion 3 there are `orw "
+                     "import` and the driver sd3",
+                     source, class);
+}
+
 static orw_status set_source(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
     const char *source = request->source;
     char path[ORW_OUTPUT];
     if (strncmp(source, "table:", 6) == 0) return start_from_data("table", source + 6, settings);
     if (strncmp(source, "folder:", 7) == 0) return start_from_data("folder", source + 7, settings);
     /* A user's folder called "photos" is not the model of that name. The Hub's cache has refs/main. */
-    const bool model = orw_is_pipeline(source) || orw_file_exists(ORW_FORMAT("%s/refs/main", source));
+    const bool model = orw_is_pipeline(source) || *orw_pipeline_class(source, (char[ORW_JSON_TEXT]){""}) ||
+                       orw_file_exists(ORW_FORMAT("%s/model_index.json", source)) ||
+                       orw_file_exists(ORW_FORMAT("%s/refs/main", source));
     if (orw_cli_is_folder(source) && !model) return start_from_data("folder", source, settings);
     ORW_CALL(orw_model_locate(source, path));
     if (!orw_file_exists(path))
@@ -94,8 +106,8 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
                          source);
     if (ends_with(path, ".py"))
         return orw_error(ORW_ERR_INPUT, "%s: found a reward first, expected the model or table before it", source);
-    if (ends_with(path, ".h5") || ends_with(path, ".safetensors") || orw_cli_is_folder(path))
-        return start_from_model(request, given, path, settings);
+    ORW_CALL(check_imported(source, path));
+    if (ends_with(path, ".h5") || orw_cli_is_folder(path)) return start_from_model(request, given, path, settings);
     return start_from_data("table", source, settings);
 }
 
@@ -131,7 +143,7 @@ static orw_status set_reward(const tune_request *request, orw_dictionary *keys) 
 
 static orw_status set_list(orw_dictionary *keys, const char *key, const orw_cli_texts *items) {
     for (int i = 0; i < items->count; i++)
-        ORW_CALL(orw_dictionary_set(keys, key, "%s%s", i ? ORW_FORMAT("%s, ", orw_dictionary_get(keys, key)) : "",
+        ORW_CALL(orw_dictionary_set(keys, key, "%s%s%s", i ? orw_dictionary_get(keys, key) : "", i ? ", " : "",
                                     items->texts[i]));
     return ORW_OK;
 }
@@ -154,10 +166,10 @@ static bool key_names(const orw_dictionary *keys, const char *key, const char *c
 /* The last columns of a search's best.csv are no design variables. Its rewards may be another function's. */
 static orw_status drop_results(orw_dictionary *keys) {
     const char *data = orw_dictionary_get(keys, "data.set");
-    ORW_LOCAL(orw_free) char *header = NULL;
-    size_t capacity = 0;
+    enum { LONGEST = 1 << 20 }; /* more than the names of all columns */
+    ORW_LOCAL(orw_free) char *header = malloc(LONGEST);
     FILE *file = strncmp(data, "table:", 6) == 0 ? orw_open_plain(orw_home_expand(data + 6)) : NULL;
-    const bool read = file && getline(&header, &capacity, file) > 0;
+    const bool read = file && header && fgets(header, LONGEST, file);
     if (file) fclose(file);
     if (!read || orw_dictionary_get(keys, "data.columns")) return ORW_OK;
     orw_rows row;
@@ -269,12 +281,38 @@ static orw_status warn_of_collapse(const tune_request *request, const orw_dictio
     return ORW_OK;
 }
 
+static bool has_same_name(const char *key, const char *one, const char *other) {
+    return strcmp(ORW_REDACTED(key, one ? one : ""), ORW_REDACTED(key, other ? other : "")) == 0;
+}
+
+/* Has version 0.4.0 begun this very run in --out? Its source and its reward may have moved since. */
+static orw_status find_earlier_run(const tune_request *request, const orw_dictionary *given, bool *found) {
+    const char *path = ORW_FORMAT("%s/tune.conf", request->out), *source = request->source;
+    ORW_LOCAL(orw_free) char *text = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *then = NULL, *now = NULL;
+    if (orw_text_read(path, 1 << 20, &text) != ORW_OK || !strstr(text, TUNE_HEADING) || strstr(text, TUNE_DEFAULTS))
+        return ORW_OK;
+    ORW_CALL(orw_dictionary_create(&then));
+    ORW_CALL(orw_dictionary_create(&now));
+    ORW_CALL(orw_tune_read_keys(path, then));
+    ORW_CALL(set_reward(request, now));
+    ORW_CALL(orw_dictionary_add(now, given));
+    const char *data = orw_dictionary_get(then, "data.set"), *colon = data ? strchr(data, ':') : NULL;
+    if (strncmp(source, "table:", 6) == 0 || strncmp(source, "folder:", 7) == 0) source = strchr(source, ':') + 1;
+    *found = has_same_name("base.init", source, orw_dictionary_get(then, "base.init")) ||
+             (colon && has_same_name("base.init", source, colon + 1));
+    for (const char *const *key = (const char *const[]){"reward", "reward.text", NULL}; *key; key++)
+        *found &=
+            request->keep_scores || has_same_name(*key, orw_dictionary_get(now, *key), orw_dictionary_get(then, *key));
+    return ORW_OK;
+}
+
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
     ORW_CALL(orw_dictionary_create(&settings->keys));
     ORW_CALL(orw_dictionary_create(&given));
     ORW_CALL(orw_tune_assign_keys(&request->set, given));
-    settings->earlier_defaults = has_earlier_defaults(request->out);
+    ORW_CALL(find_earlier_run(request, given, &settings->earlier_defaults));
     ORW_CALL(set_source(request, given, settings));
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
