@@ -162,13 +162,18 @@ def find_in_file(path: str, name: str, _: Reads) -> tuple[Callable[..., object],
     return load(path, name), path, name
 
 
-def main(*words: str) -> None:
-    columns = sys.stdin.buffer.readline()
-    # Neither the function nor a program that it starts may read a request or write into an answer.
+def private_streams() -> tuple[BinaryIO, BinaryIO]:
+    """Standard input and output. Neither the user's code nor a program that it starts may read a request or write into an answer."""
     source, sink = os.fdopen(os.dup(0), "rb"), os.fdopen(os.dup(1), "wb")
     with open(os.devnull) as nothing:
         os.dup2(nothing.fileno(), 0)
     os.dup2(2, 1)
+    return source, sink
+
+
+def main(*words: str) -> None:
+    columns = sys.stdin.buffer.readline()
+    source, sink = private_streams()
     for answer in answers(words, columns, source, find_in_file):
         sink.write(answer)
         sink.flush()
