@@ -105,6 +105,10 @@ const orw_option orw_finetune_options[] = {
      "without finetune.calls: end a run before finetune.rounds if another round would score more samples than this, "
      "counting evaluations and what restarts have repeated. --extend with a larger limit continues it. 0: no limit",
      ORW_INCIDENTAL},
+    {"finetune.patience", ORW_INT, "rounds", "0", 0, 1e9, NULL,
+     "under weight.best_of: end a run that has reached its target when its win rate over this many rounds is hardly "
+     "above that of as many before, but not before finetune.decay_rounds. --extend with 0 continues it. 0: never",
+     ORW_INCIDENTAL},
     {"finetune.replay", ORW_INT, "designs", "0", 0, 1e7, NULL,
      "on a budget: updates draw finetune.minibatch designs, any number, from all that were scored, with weights "
      "exp(-rank / replay) in place of the method's. 0: off",
@@ -122,6 +126,15 @@ const orw_option orw_finetune_options[] = {
      "the reward's scale; try 0.7. Weights then have mean 1, and weight.tau only matters if it is 0, for no reward; "
      "with "
      "a weight.control_variate of 1 or more the weights then go to random samples. 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"weight.best_of", ORW_INT, "samples", "0", 0, 1e4, NULL,
+     "come to rest where one sample is as good as the best of this many of the base model: the weights are F(r)^tau, "
+     "with F the distribution function of the base model's rewards for the prompt, and each round chooses tau. "
+     "weight.target_ess, or else 0.5, is then the least effective sample size (docs/methods.md). 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"weight.base_samples", ORW_INT, "samples", "1024", 0, 1e6, NULL,
+     "under weight.best_of: the first rounds draw from the base model until F has this many samples, and at least "
+     "weight.best_of for each prompt. They are learnt from like any others",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.target_distance", ORW_REAL, "", "0", 0, 1e9, NULL,
      "adjust alpha after each round, between 0.1 and 100 times the run's, so that the velocity distance in training "

@@ -6,15 +6,20 @@
 #include <math.h>
 #include <string.h>
 
+#include "target.h"
+
 /* 0: tau is fixed. That includes tau = 0, which is how a control goes without reward. But equal weights would leave
  * the whole control variate no gradient, so there a control keeps the weights and gives them to random samples. */
 static double target_ess(const orw_config *config, const orw_method *method) {
     const bool random = method->control_variate >= 1 && method->limit != ORW_LIMIT_LOCAL;
-    return method->tau == 0 && !random ? 0 : orw_number_of(config, "weight.target_ess");
+    const double share = orw_number_of(config, "weight.target_ess");
+    if (method->tau == 0 && !random) return 0;
+    return share == 0 && orw_number_of(config, "weight.best_of") > 0 ? 0.5 : share;
 }
 
 static bool has_targets(const orw_config *config) {
-    return orw_number_of(config, "weight.target_ess") != 0 || orw_number_of(config, "finetune.target_distance") != 0;
+    return orw_number_of(config, "weight.target_ess") != 0 || orw_number_of(config, "finetune.target_distance") != 0 ||
+           orw_number_of(config, "weight.best_of") != 0;
 }
 
 /* On samples of the mean weight W, a refresh multiplies an error of the behaviour policy by b W / (W + alpha). Above 1,
@@ -61,6 +66,7 @@ static orw_status check_ess(double share, const orw_method *method, const orw_pl
 orw_status orw_adapt_check(const orw_config *config, const orw_method *method, const orw_plan *plan, int groups) {
     const double distance = orw_number_of(config, "finetune.target_distance");
     bool follows = true;
+    ORW_CALL(orw_target_check(config, method));
     ORW_CALL(check_ess(target_ess(config, method), method, plan, groups));
     if (distance > 0) ORW_CALL(orw_method_follows_alpha(method, &follows));
     if (!follows)
@@ -113,9 +119,10 @@ static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
     memset(batch->logged, 0, sizeof batch->logged);
     if (share == 0 || !has_tau(method)) return orw_weigh_samples(orw_adapted_method(state), batch);
     if (method->normalise == ORW_NORMALISE_NONE) method->normalise = ORW_NORMALISE_MEAN;
-    const int groups = method->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
     method->target_ess = share;
-    ORW_CALL(orw_comm_agree(state->comm, orw_weigh_samples(method, batch)));
+    ORW_CALL(orw_comm_agree(state->comm, state->base_rewards ? orw_target_weigh(state, batch, share)
+                                                             : orw_weigh_samples(method, batch)));
+    const int groups = method->normalise == ORW_NORMALISE_PROMPT ? batch->groups : 1;
     method->tau = batch->tau;
     if (state->setup->method->tau != 0) return ORW_OK;
     shuffle_weights(orw_stream_open(state->setup->seed, ORW_PURPOSE_SHUFFLE, (uint32_t)batch->round, 0), groups, batch);
@@ -127,6 +134,8 @@ orw_status orw_adapt_and_weigh(orw_finetune_state *state) {
     state->method = *state->setup->method; /* a program may change it between rounds */
     state->method.alpha = next_alpha(state);
     state->method.control_variate = limited_control_variate(state, &state->method);
+    state->target.win_rate = state->target.tempered = NAN; /* a control with equal weights has neither */
+    ORW_CALL(orw_comm_agree(state->comm, orw_target_collect(state)));
     ORW_CALL(weigh(state, state->batch));
     return state->pairs ? weigh(state, state->pairs) : ORW_OK; /* these are learnt from, so their tau is logged */
 }
@@ -135,9 +144,17 @@ void orw_adapt_columns(const orw_config *config, orw_column columns[ORW_ADAPT_CO
     if (!has_targets(config)) return;
     columns[0] = (orw_column){"tau", "1/reward", "inverse temperature of the round's weights (weight.target_ess)"};
     columns[1] = (orw_column){"alpha", "", "weight of the W2 term in the round (finetune.target_distance)"};
+    if (orw_number_of(config, "weight.best_of") == 0) return;
+    columns[0] =
+        (orw_column){"tau", "", "exponent of the round's weights F(r)^tau (weight.best_of), mean over prompts"};
+    columns[2] = (orw_column){"win_rate", "", "mean F(r): how often the round's samples beat one of the base model"};
+    columns[3] =
+        (orw_column){"tempered", "", "share of the prompts whose weights weight.target_ess keeps off the target"};
 }
 
 void orw_adapt_values(const orw_finetune_state *state, double values[ORW_ADAPT_COLUMNS]) {
     values[0] = state->method.tau;
     values[1] = state->method.alpha;
+    values[2] = state->target.win_rate;
+    values[3] = state->target.tempered;
 }

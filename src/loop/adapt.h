@@ -1,4 +1,5 @@
-/* adapt.h - private: tau and alpha of each round, where weight.target_ess and finetune.target_distance ask for it. */
+/* adapt.h - private: tau and alpha of each round, where weight.target_ess, weight.best_of and
+ * finetune.target_distance ask for it. */
 #ifndef ORW_LOOP_ADAPT_H
 #define ORW_LOOP_ADAPT_H
 
@@ -12,8 +13,9 @@ orw_status orw_adapt_and_weigh(orw_finetune_state *state);
  * structure. Not collective. */
 const orw_method *orw_adapted_method(const orw_finetune_state *state);
 
-/* The last columns of the table "metrics", tau and alpha. A run without a target has neither. */
-enum { ORW_ADAPT_COLUMNS = 2 };
+/* The last columns of the table "metrics", tau and alpha, which a run without a target lacks, and two more under
+ * weight.best_of. */
+enum { ORW_ADAPT_COLUMNS = 4 };
 void orw_adapt_columns(const orw_config *config, orw_column columns[ORW_ADAPT_COLUMNS]);
 void orw_adapt_values(const orw_finetune_state *state, double values[ORW_ADAPT_COLUMNS]);
 

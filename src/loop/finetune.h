@@ -186,6 +186,10 @@ typedef struct orw_finetune_state {
     long charged;              /* to finetune.call_limit, by the step under way */
     orw_best *best;            /* NULL: the run trains */
     orw_batch *pairs;          /* of samples and prompts (relabel.c), or NULL */
+    orw_table *base_rewards;   /* the work's; NULL: there is no weight.best_of */
+    struct {
+        double win_rate, tempered;
+    } target; /* the round's columns of these names */
     orw_tape *side;
     int rounds, updates_per_round;
     int64_t round, evaluations; /* rounds made; evaluations of v to draw and to weigh, summed over samples */

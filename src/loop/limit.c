@@ -7,6 +7,7 @@
 
 #include "orw/local.h"
 #include "orw/private/call_limit.h"
+#include "target.h"
 
 enum { TRIAL = 4 }; /* samples on which a process may try the reward when it starts */
 
@@ -62,11 +63,12 @@ static orw_status write_count(const orw_finetune_state *state, long calls) {
 
 orw_status orw_limit_start(orw_finetune_state *state) {
     long counted;
-    if (!limit_of(state)) return ORW_OK;
-    const orw_call_schedule schedule = schedule_of(state);
-    ORW_CALL(read_count(state, &counted));
-    state->pace.rewards_checked = counted || state->round;
-    ORW_CALL(write_count(state, calls_after_start(&schedule, counted, state->round)));
+    if (limit_of(state)) {
+        const orw_call_schedule schedule = schedule_of(state);
+        ORW_CALL(read_count(state, &counted));
+        state->pace.rewards_checked = counted || state->round;
+        ORW_CALL(write_count(state, calls_after_start(&schedule, counted, state->round)));
+    }
     return state->round > 0 && state->sums.updates == 0 ? orw_limit_plan(state) : ORW_OK;
 }
 
@@ -91,21 +93,35 @@ orw_status orw_limit_settle(orw_finetune_state *state, orw_status status) {
     return status;
 }
 
+static bool is_evaluated(const orw_finetune_state *state) {
+    return orw_table_get(state->evaluation, -1, "round") == (double)state->round;
+}
+
+/* The run can be continued when `key` is 0, or at least `needed`. */
+static orw_status end_here(orw_finetune_state *state, const char *key, long needed) {
+    state->rounds = (int)state->round;
+    state->evaluation->rows -= is_evaluated(state); /* only the last evaluation writes its samples */
+    state->work.keep = true;
+    return orw_comm_agree(state->comm,
+                          orw_dictionary_set(state->work.about, "continues_with", "%s = %ld", key, needed));
+}
+
 orw_status orw_limit_plan(orw_finetune_state *state) {
     long calls;
-    if (!limit_of(state) || state->round == state->rounds) return ORW_OK;
+    if (state->round == state->rounds) return ORW_OK;
+    if (orw_target_is_at_rest(state)) {
+        orw_log("%s: ends after %lld of %d rounds, because it has reached its target and no longer improves",
+                state->setup->place->directory, (long long)state->round, state->rounds);
+        return end_here(state, "finetune.patience", (long)state->round / 2 + 1);
+    }
+    if (!limit_of(state)) return ORW_OK;
     const orw_call_schedule schedule = schedule_of(state);
-    const bool evaluated = orw_table_get(state->evaluation, -1, "round") == (double)state->round;
-    const long evaluations = 1 + (state->round % schedule.evaluate_every == 0 && !evaluated);
+    const long evaluations = 1 + (state->round % schedule.evaluate_every == 0 && !is_evaluated(state));
     ORW_CALL(read_count(state, &calls));
     if (calls + schedule.batch + evaluations * schedule.evaluate_count <= limit_of(state)) return ORW_OK;
     const long needed = calls + TRIAL + schedule.batch + 2L * schedule.evaluate_count;
     orw_log("%s: ends after %lld of %d rounds, because another would exceed %ld reward calls (finetune.call_limit); "
             "continuing needs at least %ld",
             state->setup->place->directory, (long long)state->round, state->rounds, limit_of(state), needed);
-    state->rounds = (int)state->round;
-    state->evaluation->rows -= evaluated; /* only the last evaluation writes its samples */
-    state->work.keep = true;
-    return orw_comm_agree(state->comm,
-                          orw_dictionary_set(state->work.about, "continues_with", "finetune.call_limit = %ld", needed));
+    return end_here(state, "finetune.call_limit", needed);
 }

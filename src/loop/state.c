@@ -12,6 +12,7 @@
 #include "orw/private/schedule.h"
 #include "propose.h"
 #include "tables.h"
+#include "target.h"
 
 static const orw_column metrics_columns[] = {METRICS(ORW_COLUMN)};
 enum { METRICS_COLUMNS = sizeof metrics_columns / sizeof *metrics_columns };
@@ -83,7 +84,8 @@ static orw_status open_work(orw_finetune_state *state) {
     ORW_CALL(make_columns(state));
     ORW_CALL(orw_work_table(work, "metrics", state->metrics_columns, &state->metrics));
     ORW_CALL(orw_work_table(work, "evaluation", state->evaluation_columns, &state->evaluation));
-    return orw_work_table(work, "timing", timing_columns, &state->timing);
+    ORW_CALL(orw_work_table(work, "timing", timing_columns, &state->timing));
+    return orw_target_open(state);
 }
 
 /* An end that is none any more, with more rounds, was evaluated out of turn; one that was none before was not evaluated

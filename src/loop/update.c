@@ -7,6 +7,7 @@
 #include "adapt.h"
 #include "baseline.h"
 #include "minibatch.h"
+#include "target.h"
 #include "orw/local.h"
 
 typedef struct round_context {
@@ -202,6 +203,7 @@ orw_status orw_finetune_refresh(orw_finetune_state *state) {
     size_t P = orw_network_size(state->setup->network);
     int64_t after = state->optimiser->step, before = after - state->sums.updates;
     ORW_CALL(orw_trainer_gather_average(&state->trainer));
+    if (orw_target_needs_base(state)) return ORW_OK;
     if (!behaviour->online || after / behaviour->refresh == before / behaviour->refresh) return ORW_OK;
     ORW_CALL(orw_replica_assign(&behaviour->weights, behaviour->average));
     behaviour->moved = memcmp(behaviour->field.values, state->setup->reference, P * sizeof(float)) != 0;

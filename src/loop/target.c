@@ -1,0 +1,179 @@
+/* target.c - one sample as good as the best of N samples of the base model. With F the distribution function of the
+ * base model's rewards, the best of N has the density q(x) N F(r(x))^(N-1), under which the mean of log F is -1/N. The
+ * paper's loop on the reward log F gets there when its taus sum to N - 1. A network learns each round only in part, so
+ * tau is chosen by feedback: it brings the weighted mean of log F to -1/N, and is negative beyond the target. */
+#include "target.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <sys/param.h>
+
+#include "orw/local.h"
+
+static double best_of(const orw_finetune_state *state) {
+    return orw_number_of(state->setup->place->config, "weight.best_of");
+}
+
+orw_status orw_target_check(const orw_config *config, const orw_method *method) {
+    const double n = orw_number_of(config, "weight.best_of");
+    if (n == 0) return ORW_OK;
+    if (orw_budget_calls(config))
+        return orw_error(ORW_ERR_INPUT, "weight.best_of: found %g, expected 0 in a search (finetune.calls)", n);
+    if (method->weigh != orw_method_orw.weigh)
+        return orw_error(ORW_ERR_INPUT, "weight.best_of: found %g, expected 0 with the method %s, or the method orw", n,
+                         method->name);
+    if (method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0)
+        return orw_error(ORW_ERR_INPUT, "weight.best_of: found %g, expected 0 with weight.control_limit = local", n);
+    return ORW_OK;
+}
+
+/* ---------------------------------------------------------------- F --------------------------------------------- */
+
+enum { ROUND, PROMPT, REWARD, COLUMNS };
+
+orw_status orw_target_open(orw_finetune_state *state) {
+    static const orw_column columns[] = {
+        [ROUND] = {"round", "", "in which the base model drew the sample"},
+        [PROMPT] = {"prompt", "", "number of its class or prompt; 0 without any"},
+        [REWARD] = {"reward", "reward", "-inf: it has no score, and ranks last; NaN: it is left out"},
+        ORW_COLUMNS_END};
+    return best_of(state) == 0 ? ORW_OK : orw_work_table(&state->work, "base_rewards", columns, &state->base_rewards);
+}
+
+/* finetune.on_nan = worst gives a failure its batch's lowest reward, which the base model would find a good one. */
+static double reward_of(const orw_finetune_state *state, const orw_batch *batch, int i) {
+    if (batch->left_out[i]) return NAN;
+    return orw_is_unscored(state->setup->rewards, batch, i) ? -INFINITY : batch->reward[i];
+}
+
+static int prompt_of(const orw_batch *batch, int i) {
+    return (batch->turn + i) % batch->groups;
+}
+
+/* With fewer than N samples of a prompt, not even the best of them would meet the target. */
+static bool is_short_of_samples(const orw_finetune_state *state) {
+    const double asked = orw_number_of(state->setup->place->config, "weight.base_samples");
+    return (double)state->base_rewards->rows < fmax(asked, best_of(state) * state->batch->groups);
+}
+
+bool orw_target_needs_base(const orw_finetune_state *state) {
+    return state->base_rewards && !state->behaviour.moved && is_short_of_samples(state);
+}
+
+orw_status orw_target_collect(orw_finetune_state *state) {
+    const orw_batch *batch = state->batch;
+    orw_table *base = state->base_rewards;
+    if (!base) return ORW_OK;
+    while (orw_table_get(base, -1, "round") >= (double)state->round) base->rows--;
+    if (!orw_target_needs_base(state)) return ORW_OK;
+    for (int i = 0; i < batch->plan.batch; i++)
+        ORW_CALL(orw_table_append(
+            base, (double[COLUMNS]){(double)state->round, prompt_of(batch, i), reward_of(state, batch, i)}));
+    return ORW_OK;
+}
+
+/* F: the share of the prompt's base samples that a reward beats. Ties count half, and so does the sample itself, which
+ * keeps F above 0. */
+static double win_rate(const orw_table *base, int prompt, double reward) {
+    double wins = 0.5, count = 1;
+    for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS) {
+        if (row[PROMPT] != prompt || isnan(row[REWARD])) continue;
+        wins += (row[REWARD] < reward) + 0.5 * (row[REWARD] == reward);
+        count++;
+    }
+    return wins / count;
+}
+
+/* ---------------------------------------------------------------- tau ------------------------------------------- */
+
+/* The samples first, first + step, ... of a batch, which share a tau. */
+typedef struct group {
+    orw_batch *batch;
+    const double *log_f; /* [plan.batch] */
+    int first, step;
+    double aim, least_share; /* of the weighted mean of log F; of the effective sample size */
+    double mean, share;      /* what set_weights has made of them */
+} group;
+
+static void set_weights(group *self, double tau) {
+    orw_batch *batch = self->batch;
+    double top = -INFINITY, sum = 0, squares = 0, moment = 0;
+    int count = 0;
+    for (int i = self->first; i < batch->plan.batch; i += self->step)
+        if (!batch->left_out[i]) top = fmax(top, tau * self->log_f[i]), count++;
+    for (int i = self->first; i < batch->plan.batch; i += self->step) {
+        const double weight = batch->left_out[i] ? 0 : exp(tau * self->log_f[i] - top);
+        batch->weight[i] = weight < 1e-8 ? 0 : (float)weight; /* subnormal gradients are slow */
+        sum += weight;
+        squares += weight * weight;
+        moment += weight * self->log_f[i];
+    }
+    for (int i = self->first; i < batch->plan.batch && count; i += self->step) batch->weight[i] *= (float)(count / sum);
+    self->mean = count ? moment / sum : self->aim;
+    self->share = count ? sum * sum / squares / count : 1;
+}
+
+/* Away from tau = 0 the mean moves one way and the effective sample size falls, so one bisection finds where the first
+ * of them meets its bound. Where ties let neither, tau is N, about the whole way at once. Returns tau, with its weights
+ * set. */
+static double find_tau(group *self, double n, bool *tempered) {
+    set_weights(self, 0);
+    const double sign = self->mean < self->aim ? 1 : -1;
+    double low = 0, high = n;
+    *tempered = false;
+    for (int step = 0; step < 40; step++) {
+        const double middle = (low + high) / 2;
+        set_weights(self, sign * middle);
+        const bool beyond = sign * (self->mean - self->aim) > 0, sharp = self->share < self->least_share;
+        if (beyond || sharp) *tempered = !beyond;
+        *(beyond || sharp ? &high : &low) = middle;
+    }
+    set_weights(self, sign * low);
+    return sign * low;
+}
+
+orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double share) {
+    enum { FEWEST = 16 }; /* samples that choose a tau */
+    const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups ? batch->groups : 1;
+    const double n = best_of(state);
+    ORW_LOCAL(orw_free) double *log_f = calloc((size_t)size, sizeof *log_f);
+    if (!log_f) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
+    state->target.win_rate = state->target.tempered = batch->tau = 0;
+    for (int i = 0; i < size; i++) {
+        if (batch->left_out[i]) continue;
+        const double f = win_rate(state->base_rewards, prompt_of(batch, i), reward_of(state, batch, i));
+        state->target.win_rate += f / orw_batch_present(batch);
+        log_f[i] = log(f);
+    }
+    for (int g = 0; g < groups; g++) {
+        group own = {.batch = batch, .log_f = log_f, .first = g, .step = groups, .aim = -1 / n, .least_share = share};
+        bool tempered;
+        batch->tau += find_tau(&own, n, &tempered) / groups;
+        state->target.tempered += (double)tempered / groups;
+    }
+    state->method.normalise = groups > 1 ? ORW_NORMALISE_PROMPT : ORW_NORMALISE_MEAN;
+    return ORW_OK;
+}
+
+/* ---------------------------------------------------------------- rest ------------------------------------------ */
+
+/* Over `count` rounds, the last of which is `skipped` before the newest. */
+static double recent_mean(const orw_table *metrics, const char *column, int skipped, int count) {
+    double sum = 0;
+    for (int k = 1; k <= count; k++) sum += orw_table_get(metrics, -skipped - k, column);
+    return sum / count;
+}
+
+/* A run that ended at a high learning rate would keep the optimiser's noise, so the decay comes first. */
+bool orw_target_is_at_rest(const orw_finetune_state *state) {
+    const double progress = 0.05; /* of the share of comparisons that are still lost */
+    const orw_config *config = state->setup->place->config;
+    const orw_table *metrics = state->metrics;
+    const int patience = (int)orw_number_of(config, "finetune.patience");
+    if (!state->base_rewards || patience == 0) return false;
+    if (state->round < MAX(2L * patience, (long)orw_number_of(config, "finetune.decay_rounds"))) return false;
+    const double now = recent_mean(metrics, "win_rate", 0, patience);
+    const double before = recent_mean(metrics, "win_rate", patience, patience);
+    const bool reached = recent_mean(metrics, "tempered", 0, patience) < 0.5 && now > 0.5;
+    return reached && now - before < progress * (1 - before);
+}
