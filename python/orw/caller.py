@@ -1,4 +1,4 @@
-"""The process that has called orw.tune stands in for the programs that the ranks would start (src/reward/child_caller.c).
+"""The process that has called orw.tune stands in for the programs that the ranks would start (src/parallel/child/caller.c).
 
 Each rank gets a fork of it, which can be ended like any program. What forks cannot share, such as a GPU, makes it answer all ranks itself, in turn.
 """

@@ -15,7 +15,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
         for (i = split(order, modules, " "); i > 0; i--) place[modules[i]] = i
         # Headers that are not named after their module.
         split("orw program scene data tokenizer encoder prompts encoder place store frechet metric features metric gsl base config_lines base local base " \
-            "cgroup base allocation parallel schedule parallel ranks loop shareable encoder " \
+            "cgroup base child parallel allocation parallel schedule parallel ranks loop shareable encoder " \
             "partition parallel replica parallel shared_weights model checkpoint_slices store trainer fit " \
             "context base downloads base relay base redact base shell base copy store driver program job_table program call_limit loop " \
             "pages base textfile base home base imported store named base version base diffusion model labels model latent model pipeline store " \

@@ -117,20 +117,6 @@ static orw_status list_files(const orw_config *config, const char *argument, orw
     return ORW_OK;
 }
 
-/* Has orw.tune written this file, in place of a function that only its caller has? */
-static bool describes_function(FILE *file) {
-    static const char heading[] = "\"\"\"Written by orw.tune";
-    char line[256];
-    return fgets(line, sizeof line, file) && strncmp(line, heading, strlen(heading)) == 0;
-}
-
-static const char *caller_of(const char *path) {
-    FILE *file = getenv("ORW_CALLER") ? orw_open_plain(path) : NULL;
-    const bool described = file && describes_function(file);
-    if (file) fclose(file);
-    return described ? getenv("ORW_CALLER") : NULL;
-}
-
 /* A process that is started later must not read an edited module. */
 static void take_files(orw_worker *me, const orw_dictionary *files, int listed, int sources, char **words) {
     arguments *own = me->own;
@@ -176,7 +162,7 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
                          strerror(why));
     ORW_CALL(find_interpreter(me));
     char *preamble = (char *)(own + 1) + (size_t)listed * ORW_PATH;
-    me->command.caller = caller_of(file);
+    me->command.caller = orw_child_caller(file);
     snprintf(preamble, preamble_size, "%s%s\n", me->command.caller ? "" : (const char *)adapter, columns);
     me->preamble = preamble;
     me->piece = orw_reward_piece(self, host->config);
@@ -227,7 +213,7 @@ static orw_status add_described(const char *path, orw_parts *parts, int *count) 
     orw_status status = ORW_OK;
     FILE *file = orw_open_plain(path);
     if (!file) return ORW_ERR_INPUT;
-    const bool described = describes_function(file);
+    const bool described = orw_is_callers(file);
     while (described && status == ORW_OK && getline(&line, &capacity, file) > 0 &&
            sscanf(line, "# %15s %64s %255[^\r\n]", kind, digest, name) == 3) {
         const char *role = strcmp(kind, "part") == 0 ? "pickled " : ORW_ROLE_VARIABLE; /* as rewards.txt has them */

@@ -11,8 +11,4 @@ orw_status orw_reward_copy_columns(const orw_reward_host *host, char **columns);
 /* Sets the variable to that value, for a plugin, which reads this process's environment. */
 orw_status orw_reward_export_columns(const char *columns);
 
-/* The environment of a reward's program, with ORW_RANK, ORW_LOCAL_RANK, ORW_COLUMNS unless `columns` is NULL, and
- * ORW_SCRATCH unless `scratch` is empty. One block for free(); NULL: no memory. */
-char **orw_reward_environment(const char *scratch, const char *columns);
-
 #endif

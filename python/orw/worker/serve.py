@@ -23,7 +23,7 @@ if TYPE_CHECKING:
     from numpy.typing import NDArray
 
 HEADER = struct.Struct("<4s6I2fI")
-# In place of a count, before a text of TEXT bytes: nothing can be scored; this request cannot (src/reward/child.c).
+# In place of a count, before a text of TEXT bytes: nothing can be scored; this request cannot (src/parallel/child/ask.c).
 REFUSED, RAISED, TEXT = b"ORWE", b"ORWX", 512
 DOUBLES = b"ORWD"  # before the scores
 # From a reward's file and name to the function, its source file and what messages call it.

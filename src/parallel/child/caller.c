@@ -1,4 +1,4 @@
-/* child_caller.c - a child that the caller of orw.tune provides. It is sent its three pipes and a list of texts, each
+/* caller.c - a child that the caller of orw.tune provides. It is sent its three pipes and a list of texts, each
  * with its NUL: the variables ORW_* of its environment, an empty text, and its words. It answers with an int, the id of
  * its fork or 0, and with another when that has ended, the status of waitpid. */
 #include <errno.h>
@@ -9,8 +9,21 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "child_process.h"
 #include "orw/local.h"
+#include "process.h"
+
+bool orw_is_callers(FILE *file) {
+    static const char heading[] = "\"\"\"Written by orw.tune";
+    char line[256];
+    return fgets(line, sizeof line, file) && strncmp(line, heading, strlen(heading)) == 0;
+}
+
+const char *orw_child_caller(const char *path) {
+    FILE *file = getenv("ORW_CALLER") ? orw_open_plain(path) : NULL;
+    const bool is_callers = file && orw_is_callers(file);
+    if (file) fclose(file);
+    return is_callers ? getenv("ORW_CALLER") : NULL;
+}
 
 static char *list_texts(char *const *environment, char *const *words, size_t *size) {
     char *texts = NULL;

@@ -1,10 +1,10 @@
-/* child_process.h - private: the inside of an orw_child, for the protocol (child.c) and for its process. */
-#ifndef ORW_REWARD_CHILD_PROCESS_H
-#define ORW_REWARD_CHILD_PROCESS_H
+/* process.h - private: the inside of an orw_child, for the protocol (ask.c) and for its process. */
+#ifndef ORW_CHILD_PROCESS_H
+#define ORW_CHILD_PROCESS_H
 
 #include <math.h>
 
-#include "child.h"
+#include "orw/private/child.h"
 #include "watchdog.h"
 
 enum { TO, FROM, ERRORS, PIPES }; /* its standard input, output and errors */
@@ -45,7 +45,7 @@ static inline bool orw_child_is_alive(const orw_child *child) {
     return child->pid > 0 || child->caller >= 0;
 }
 
-/* child_caller.c. Sets `caller` and `pid`. Returns an errno, or 0. */
+/* caller.c. Sets `caller` and `pid`. Returns an errno, or 0. */
 int orw_caller_connect(orw_child *child, const orw_child_command *command, char *const *environment,
                        const int theirs[PIPES]);
 typedef enum orw_caller_news { ORW_CALLER_SILENT, ORW_CALLER_TOLD_END, ORW_CALLER_LOST } orw_caller_news;

@@ -1,5 +1,5 @@
-/* child_process.c - the process of a child: how it starts, what it prints for people, and how it ends. */
-#include "child_process.h"
+/* process.c - the process of a child: how it starts, what it prints for people, and how it ends. */
+#include "process.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -12,7 +12,7 @@
 #include <unistd.h>
 
 #include "orw/local.h"
-#include "surroundings.h"
+#include "orw/private/allocation.h"
 
 enum { MOST_READS = 32 }; /* a pipe holds 16 times what is read at once */
 
@@ -33,6 +33,36 @@ static bool make_pipe(int ends[2]) {
         ends[k] = higher;
     }
     return ends[0] >= 0 && ends[1] >= 0;
+}
+
+static bool is_set_anew(const char *entry) {
+    static const char *const starts[] = {"ORW_RANK=", "ORW_LOCAL_RANK=", "ORW_SCRATCH=", "ORW_COLUMNS=", "ORW_CALLER="};
+    for (size_t i = 0; i < sizeof starts / sizeof *starts; i++)
+        if (strncmp(entry, starts[i], strlen(starts[i])) == 0) return true;
+    return false;
+}
+
+/* The child is not told LOCAL_RANK, on which PyTorch's libraries look for their peers. Python holds back what is
+ * printed to a pipe until there is a lot of it: what does not belong among the answers is to be seen at the first
+ * trial, not after hours. The result is one block for free(). */
+static char **make_environment(const char *scratch, const char *columns) {
+    enum { TEXT = 32, ADDED = 5 };
+    const orw_task_info task = orw_task_self();
+    size_t count = 0, kept = 0;
+    while (environ[count]) count++;
+    const size_t names = columns ? strlen(columns) : 0;
+    char **own = malloc((count + ADDED + 1) * sizeof *own + ADDED * TEXT + strlen(scratch) + names);
+    if (!own) return NULL;
+    char *texts = (char *)(own + count + ADDED + 1);
+    for (size_t i = 0; i < count; i++)
+        if (orw_role_inherits(ORW_ROLE_REWARD, environ[i]) && !is_set_anew(environ[i])) own[kept++] = environ[i];
+    snprintf(own[kept++] = texts, TEXT, "ORW_RANK=%d", task.rank);
+    snprintf(own[kept++] = texts + TEXT, TEXT, "ORW_LOCAL_RANK=%d", task.local_rank);
+    if (!getenv("PYTHONUNBUFFERED")) own[kept++] = strcpy(texts + 2 * TEXT, "PYTHONUNBUFFERED=1");
+    if (*scratch) snprintf(own[kept++] = texts + 3 * TEXT, TEXT + strlen(scratch), "ORW_SCRATCH=%s", scratch);
+    if (columns) snprintf(own[kept++] = texts + 4 * TEXT + strlen(scratch), TEXT + names, "ORW_COLUMNS=%s", columns);
+    own[kept] = NULL;
+    return own;
 }
 
 /* A process group of its own, and no signal blocked or ignored: its own children would inherit that, and it could not
@@ -74,7 +104,7 @@ static int spawn(orw_child *child, char *const *words, char *const *environment,
 }
 
 static int start(orw_child *child, const orw_child_command *command, const int theirs[PIPES]) {
-    ORW_LOCAL(orw_free) char **environment = orw_reward_environment(child->watchdog.scratch, command->columns);
+    ORW_LOCAL(orw_free) char **environment = make_environment(child->watchdog.scratch, command->columns);
     if (!environment) return ENOMEM;
     if (command->caller) return orw_caller_connect(child, command, environment, theirs);
     const orw_binding binding = orw_binding_loosen();

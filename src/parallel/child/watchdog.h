@@ -1,7 +1,7 @@
 /* watchdog.h - private: the scratch folder of a reward's program, and a process that cleans up after that program even
  * if this rank is killed. */
-#ifndef ORW_REWARD_WATCHDOG_H
-#define ORW_REWARD_WATCHDOG_H
+#ifndef ORW_CHILD_WATCHDOG_H
+#define ORW_CHILD_WATCHDOG_H
 
 #include <limits.h>
 #include <stdbool.h>

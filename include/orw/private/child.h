@@ -1,6 +1,6 @@
 /* child.h - private: a program that answers requests, raw bytes through its standard input and output. */
-#ifndef ORW_REWARD_CHILD_H
-#define ORW_REWARD_CHILD_H
+#ifndef ORW_PRIVATE_CHILD_H
+#define ORW_PRIVATE_CHILD_H
 
 #include "orw/base.h"
 
@@ -15,6 +15,10 @@ typedef struct orw_child_command {
     const char *caller;
 } orw_child_command;
 orw_status orw_child_start(const orw_child_command *command, orw_child **child);
+/* Has orw.tune written this file, in place of something that only its caller has? Reads the first line. */
+bool orw_is_callers(FILE *file);
+/* The `caller` for such a file, while orw.tune runs; else NULL. */
+const char *orw_child_caller(const char *path);
 /* The time limit of its first request starts when it begins to read, for which it has so many seconds. */
 void orw_child_allow_start(orw_child *child, double seconds);
 /* Sends the request and waits for the answer: `count` reals in either precision (docs/rewards.md). An error where

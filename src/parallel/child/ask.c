@@ -1,4 +1,4 @@
-/* child.c - a program that answers requests. Its standard input, output and errors are pipes; one call of poll serves
+/* ask.c - a program that answers requests. Its standard input, output and errors are pipes; one call of poll serves
  * all three, so that neither side ever waits for the other with a full pipe. */
 #include <endian.h>
 #include <errno.h>
@@ -11,7 +11,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "child_process.h"
+#include "process.h"
 
 enum { TEXT = 512 }; /* bytes behind ORWE or ORWX, which stand in place of a count */
 
@@ -85,7 +85,8 @@ static orw_status ended_early(orw_child *child, const exchange *now) {
     const int by = WIFSIGNALED(child->status) ? WTERMSIG(child->status) : WEXITSTATUS(child->status) - 128;
     child->interrupted = by == SIGTERM || by == SIGUSR1 || orw_signals_asked();
     if (!is_starting(child, now)) child->why = ORW_CHILD_ENDED;
-    snprintf(what, sizeof what, "it %s after %zu of %d answers", end, numbers_got(now), now->count);
+    snprintf(what, sizeof what, now->count ? "it %s after %zu of %d answers" : "it %s", end, numbers_got(now),
+             now->count);
     return orw_child_error(child, what);
 }
 
@@ -149,7 +150,7 @@ static orw_status talk(orw_child *child, exchange *now, double seconds) {
         const int found = poll(ends, PIPES, gone ? 0 : left * 1000 < most ? (int)(left * 1000) + 1 : most);
         if (found < 0 && errno != EINTR) return orw_error(ORW_ERR_SYSTEM, "%s: poll: %s", child->name, strerror(errno));
         if (found == 0 && gone) return ended_early(child, now);
-        if (found == 0 && !told && elapsed >= 1 && orw_signals_asked()) {
+        if (found == 0 && !told && elapsed >= 1 && isfinite(seconds) && orw_signals_asked()) {
             orw_warn("asked to stop: waiting for %s, for %.0f s at most; SIGTERM or Ctrl-C, given twice, ends both",
                      child->name, left);
             told = true;
