@@ -16,6 +16,8 @@ extern "C" {
 
 /* Is it a unet2d, whatever it predicts? */
 bool orw_network_is_diffusion(const orw_network *network);
+/* Does it predict something else than the velocity, or take a step in place of t? */
+bool orw_network_has_schedule(const orw_network *network);
 /* min(1, most / |b(t)|): an error of v times this is at most `most` times the error of what the network predicts. Its
  * square is the weight of t in a loss. 1 for networks that predict the velocity itself. */
 float orw_diffusion_damping(const orw_network *network, double most, float t);

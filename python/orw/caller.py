@@ -17,12 +17,20 @@ import sys
 import threading
 import traceback
 import warnings
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import Any, BinaryIO, NoReturn
+from typing import Any, BinaryIO, NoReturn, Protocol
 
-# From a child's words and its requests to its answers. The first request has arrived when the first answer is asked for.
-Service = Callable[[list[str], BinaryIO], Iterator[bytes]]
+
+class Service(Protocol):
+    """A function or a flow of the caller's."""
+
+    def serve(self, words: list[str], source: BinaryIO) -> Iterator[bytes]:
+        """From a child's words and its requests to its answers. The first request has arrived when the first answer is asked for."""
+
+    def against_forks(self) -> str:
+        """What it needs and forks would lack; empty if there is nothing."""
+
 
 # Each core has a process of its own. A number that is meant for the caller would multiply with theirs.
 ONE_THREAD = dict.fromkeys(["OMP_NUM_THREADS", "MKL_NUM_THREADS", "OPENBLAS_NUM_THREADS", "RAYON_NUM_THREADS"], "1")
@@ -102,7 +110,7 @@ def serve_in_fork(service: Service, child: Child, modes: list[Any]) -> NoReturn:
         with contextlib.ExitStack() as stack, open(child.pipes[1], "wb") as sink:
             for mode in modes:
                 stack.enter_context(mode())
-            for answer in service(child.words, open(child.pipes[0], "rb")):
+            for answer in service.serve(child.words, open(child.pipes[0], "rb")):
                 sink.write(answer)
                 sink.flush()
         status = 0
@@ -186,22 +194,18 @@ def on_behalf_of(child: Child) -> Iterator[None]:
 class Caller:
     """`name` is for the variable ORW_CALLER. Whoever waits for the program also waits for `descriptors`, and then calls `attend`."""
 
-    def __init__(self, service: Service, forks: bool) -> None:
-        self.service, self.may_fork = service, forks
+    def __init__(self, services: Mapping[str, Service], fork: bool | None, quiet: bool) -> None:
+        """`services` are known by the names of their files, the first of a child's words. `fork` is the user's choice."""
+        obstacles = [] if fork is not None or not services else ["a GPU"] if has_gpu() else [one.against_forks() for one in services.values()]
+        if any(obstacles) and not quiet:
+            print(f"this process answers all calls itself, one at a time, because forks cannot share {max(obstacles)}", flush=True)
+        self.services, self.may_fork = services, not any(obstacles) if fork is None else fork
         self.name = f"{os.getpid()}-orw-{secrets.token_hex(8)}"
         self.listener = socket.socket(socket.AF_UNIX, socket.SOCK_SEQPACKET)
         self.listener.bind("\0" + self.name)
         self.listener.listen(4096)
         self.forks: dict[int, Child] = {}  # by process id
         self.served: dict[int, tuple[Child, Iterator[bytes]]] = {}  # by standard input
-
-    @staticmethod
-    def choose(service: Service, obstacle: str, fork: bool | None, quiet: bool) -> Caller:
-        """`obstacle` is what forks would lack, if anything. `fork` is the user's choice."""
-        obstacle = "" if fork is not None else "a GPU" if has_gpu() else obstacle
-        if obstacle and not quiet:
-            print(f"this process answers all calls itself, one at a time, because forks cannot share {obstacle}", flush=True)
-        return Caller(service, not obstacle if fork is None else fork)
 
     def descriptors(self) -> list[int]:
         return [self.listener.fileno(), *self.served]
@@ -227,13 +231,14 @@ class Caller:
             os.set_inheritable(pipe, False)
         variables, _, words = os.fsdecode(texts).partition("\0\0")
         child = Child(connection, pipes, dict(entry.split("=", 1) for entry in variables.split("\0")), words.split("\0"))
+        service = self.services[os.path.basename(child.words[0])]
         if self.may_fork:
-            self.forks[pid := fork(self.service, child)] = child
+            self.forks[pid := fork(service, child)] = child
             while pipes:
                 os.close(pipes.pop())
             child.tell(pid)
         else:
-            self.served[pipes[0]] = child, self.service(child.words, open(pipes[0], "rb", closefd=False))
+            self.served[pipes[0]] = child, service.serve(child.words, open(pipes[0], "rb", closefd=False))
             child.tell(0)
 
     def answer(self, descriptor: int) -> None:
@@ -266,7 +271,10 @@ class Caller:
         for pipe in child.pipes:
             os.close(pipe)
 
-    def close(self) -> None:
+    def __enter__(self) -> Caller:
+        return self
+
+    def __exit__(self, *_: object) -> None:
         self.listener.close()
         for child, _ in self.served.values():
             self.dismiss(child, 0)

@@ -75,7 +75,6 @@ class Function:
                              ending=IMPORTED.format(name=f"{self.function.__module__}:{self.function.__qualname__}") if importable else NOT_STORED)
 
     def against_forks(self) -> str:
-        """What the function needs and forks would lack; empty if there is nothing."""
         return min(self.parts.live or UNFORKABLE & self.parts.libraries or {""})
 
     def serve(self, words: list[str], source: BinaryIO) -> Iterator[bytes]:

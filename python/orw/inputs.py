@@ -10,7 +10,10 @@ from .function import HEADING
 from .migrate import remove_pickles, stored_source
 from .program import TuneError
 
-FUNCTION, TABLE = "function.py", "table.csv"
+FUNCTION, FLOW, TABLE = "function.py", "orw_flow.py", "table.csv"
+FLOW_SOURCE = '''"""Written by orw.tune, in place of its flow."""
+raise SystemExit("only the process that calls orw.tune has this flow; expected that call again, or a file of yours that returns it")
+'''
 
 
 @contextlib.contextmanager
@@ -53,6 +56,13 @@ def write_function(inputs: Path, source: str) -> str:
     with replacing(inputs / FUNCTION) as path:
         path.write_text(source, encoding="utf-8", errors="backslashreplace")
     return f'python:"{inputs / FUNCTION}"'
+
+
+def write_flow(inputs: Path) -> str:
+    """Returns the model that stands for the caller's."""
+    with replacing(inputs / FLOW) as path:
+        path.write_text(FLOW_SOURCE, encoding="utf-8")
+    return str(inputs / FLOW)
 
 
 @contextlib.contextmanager

@@ -9,12 +9,13 @@ from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Protocol
 
-from .caller import Caller
+from .caller import Caller, Service
+from .flow import Flow
 from .function import Function
 from .hub import check_network, locate
-from .inputs import write_function, writing_inputs
+from .inputs import FLOW, FUNCTION, write_flow, write_function, writing_inputs
 from .program import Program, TuneError, tune_options, with_arguments
-from .tuned import TuneResult, detach_results
+from .tuned import FlowResult, TuneResult, detach_results
 
 
 class Pipeline(Protocol):
@@ -51,30 +52,44 @@ def name_of(model: str | os.PathLike[str]) -> str:
     return os.path.abspath(name) if name.startswith("-") else name
 
 
-def tune_model(model: str | os.PathLike[str] | Pipeline, reward: Callable[..., object] | str, calls: int | None = None, *,
+def write_model(model: str | Pipeline | Flow, inputs: Path) -> str:
+    """What to call the model before the program."""
+    if isinstance(model, Flow):
+        return write_flow(inputs)
+    if not isinstance(model, str):
+        save_pipeline(model, inputs / "model")
+    return model if isinstance(model, str) else str(inputs / "model")
+
+
+def tune_model(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable[..., object] | str, calls: int | None = None, *,
                out: str | os.PathLike[str] = "results/tune", minimise: bool = False, alpha: float | None = None, control: bool = False,
                seed: int = 1, jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
                keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None) -> TuneResult:
-    if not (isinstance(model, (str, os.PathLike)) or hasattr(model, "save_pretrained")) or not (callable(reward) or isinstance(reward, str)):
+    if not (isinstance(model, (str, os.PathLike, Flow)) or hasattr(model, "save_pretrained")) or not (callable(reward) or isinstance(reward, str)):
         raise TypeError(f"found {type(model).__name__} and {type(reward).__name__}, "
-                        "expected a DataFrame, a pipeline or a model's name or folder, and a function")
-    program = Program.find()
-    folder, function = Path(out).expanduser(), Function(reward) if callable(reward) else None
-    if isinstance(model, (str, os.PathLike)):
+                        "expected a DataFrame, an orw.Flow, a pipeline or a model's name or folder, and a function")
+    program, folder = Program.find(), Path(out).expanduser()
+    function = Function(reward) if callable(reward) else None
+    services: dict[str, Service] = {FUNCTION: function} if function else {}
+    if isinstance(model, Flow):
+        from .served_flow import ServedFlow  # which imports PyTorch
+
+        services[FLOW] = served = ServedFlow(model)
+    elif isinstance(model, (str, os.PathLike)):
         model = locate(program, name_of(model), quiet)
     else:
         check_pipeline(model)
-    options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, minimise=bool(minimise),
-                           control=bool(control), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
-    if isinstance(reward, str) and "python:" not in reward and not reward.partition(":")[0].endswith(".py"):
-        options = [option for option in options if not option.startswith("--set=python.interpreter=")]  # a key for nothing is refused
     with contextlib.ExitStack() as call:
         with writing_inputs(folder, call) as inputs:
             detach_results(folder)
-            if not isinstance(model, str):
-                save_pipeline(model, inputs / "model")
-                model = str(inputs / "model")
+            source = write_model(model, inputs)
             spelling = write_function(inputs, function.source()) if function else str(reward)
-        caller = Caller.choose(function.serve, function.against_forks(), fork, quiet) if function else Caller(lambda *_: iter(()), False)
-        summary = program.run(["tune", model, spelling, *options], quiet, call.enter_context(contextlib.closing(caller)))
-    return TuneResult(folder, with_arguments(summary))
+        caller = call.enter_context(Caller(services, fork, quiet))
+        if FLOW in services and not caller.may_fork:  # further ranks would only wait for their turn
+            jobs = jobs or 1
+        options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, minimise=bool(minimise),
+                               control=bool(control), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
+        if "python:" not in spelling and not spelling.partition(":")[0].endswith(".py"):
+            options = [option for option in options if not option.startswith("--set=python.interpreter=")]  # a key for nothing is refused
+        summary = with_arguments(program.run(["tune", source, spelling, *options], quiet, caller))
+    return FlowResult(folder, summary, served, fork) if isinstance(model, Flow) else TuneResult(folder, summary)

@@ -22,7 +22,7 @@ from pathlib import Path
 from .caller import ONE_THREAD, Caller
 from .progress import Console
 
-FUNCTION_PREFIX = r'(reward: )?python:"[^"]*inputs/function\.py": '  # the user knows nothing of that file
+OWN_FILES = r'(reward: )?python:"[^"]*inputs/function\.py": |\S*inputs/orw_flow\.py: '  # the user knows nothing of these files
 
 
 class TuneError(RuntimeError):
@@ -64,7 +64,7 @@ def tune_options(settings: Mapping[str, object], **options: object) -> list[str]
 
 def with_arguments(message: str) -> str:
     """Names the arguments of `tune` in place of the program's options."""
-    message = re.sub(FUNCTION_PREFIX, "", message)
+    message = re.sub(OWN_FILES, "", message)
     message = re.sub(r"--(keep-scores|allow-change|minimise|control)\b", lambda option: f"`{option[1].replace('-', '_')}=True`", message)
     message = re.sub(r"--(out|calls|fix|drop|scores|alpha|seed|jobs)\b", r"`\1`", message)
     return re.sub(r"--(type|set)\b", lambda option: "`types`" if option[1] == "type" else "`settings`", message)
@@ -140,9 +140,9 @@ class Program:
             elif line.startswith("warning: "):
                 console.print(with_arguments(line))
             elif not quiet:
-                console.print(re.sub(FUNCTION_PREFIX, "", line))
+                console.print(re.sub(OWN_FILES, "", line))
 
-        environment = {**self.environment, **({**ONE_THREAD, "ORW_CALLER": caller.name} if caller else {})}
+        environment = {**self.environment, "ORW_PYTHON": sys.executable, **({**ONE_THREAD, "ORW_CALLER": caller.name} if caller else {})}
         with tempfile.TemporaryFile("w+", errors="replace") as output, contextlib.closing(Console(progress=not quiet)) as console:
             with ending_later(), subprocess.Popen([self.path, *arguments], env=environment, stdout=output, stderr=console.sink) as process:
                 try:

@@ -11,7 +11,7 @@ import pandas as pd
 from .caller import Caller
 from .frames import Schema
 from .function import Function
-from .inputs import TABLE, replacing, write_function, writing_inputs
+from .inputs import FUNCTION, TABLE, replacing, write_function, writing_inputs
 from .migrate import is_function_of_0_4
 from .program import Program, tune_options
 from .tuned import detach_results
@@ -60,6 +60,6 @@ def tune_table(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], 
             spelling = write_function(inputs, reward.source())
             with replacing(inputs / TABLE) as path:
                 schema.write(frame, path)
-        caller = call.enter_context(contextlib.closing(Caller.choose(reward.serve, reward.against_forks(), fork, quiet)))
+        caller = call.enter_context(Caller({FUNCTION: reward}, fork, quiet))
         program.run(["tune", f"table:{inputs / TABLE}", spelling, *options], quiet, caller)
     return schema.read_best(folder / "best.csv")

@@ -12,13 +12,17 @@ from typing import TYPE_CHECKING, Any
 
 import numpy as np
 
+from .caller import Caller
 from .files import SEAL_BYTES
+from .inputs import FLOW, write_flow
 from .program import Program, TuneError
 from .worker.samples import as_pillow
 
 if TYPE_CHECKING:
     from diffusers import DiffusionPipeline
-    from PIL.Image import Image
+    from torch import Tensor
+
+    from .served_flow import ServedFlow
 
 ALIVE: weakref.WeakSet[TuneResult] = weakref.WeakSet()
 
@@ -68,13 +72,21 @@ class TuneResult:
             raise TuneError(f"{self.folder}: no longer has this result's policy.h5; expected an `out` for each model")
         return self._files / name
 
-    def sample(self, count: int = 16, *, seed: int = 0, label: int | None = None, prompt: str | None = None) -> list[Image]:
-        """Fresh pictures as Pillow images, drawn by the solver that the model was evaluated with."""
+    def sample(self, count: int = 16, *, seed: int = 0, label: int | None = None, prompt: str | None = None) -> Any:
+        """Fresh pictures as a list of Pillow images, or other samples as an array. They are drawn by the solver that the model was evaluated with."""
         options = {"count": count, "seed": seed, "label": label, "prompt": prompt}
         with tempfile.TemporaryDirectory() as scratch:
-            Program.find().run(["sample", str(self._path("policy.h5")), f"{scratch}/samples.npy",
-                                *(f"--{name}={value}" for name, value in options.items() if value is not None)], quiet=True)
-            return as_pillow(np.load(f"{scratch}/samples.npy"))
+            self._run(["sample", str(self._path("policy.h5")), f"{scratch}/samples.npy",
+                       *(f"--{name}={value}" for name, value in options.items() if value is not None)], Path(scratch))
+            samples = np.load(f"{scratch}/samples.npy")
+        return as_pillow(samples) if samples.dtype == np.uint8 else samples
+
+    def _run(self, arguments: list[str], scratch: Path) -> None:
+        Program.find().run(arguments, quiet=True)
+
+    def state_dict(self) -> dict[str, Tensor]:
+        """For `load_state_dict` of the network of an orw.Flow."""
+        raise TuneError(f"{self.folder}: found no orw.Flow as the base model; `orw export-weights` writes the weights of any other")
 
     def pipeline(self, **options: Any) -> DiffusionPipeline:
         """The tuned model in diffusers, with the base model's scheduler. `options` are those of `from_pretrained`."""
@@ -91,3 +103,18 @@ class TuneResult:
         return ("<p>The base model's samples are in the upper half, and tuned samples of the same noise in the lower half.</p>"
                 f'<img alt="before and after" style="image-rendering: pixelated" src="data:image/png;base64,{base64.b64encode(self._sheet).decode()}">'
                 f"<pre>{html.escape(self.summary)}</pre>")
+
+
+class FlowResult(TuneResult):
+    """Of a network in PyTorch, which it borrows."""
+
+    def __init__(self, folder: Path, summary: str, served: ServedFlow, fork: bool | None) -> None:
+        super().__init__(folder, summary)
+        self._served, self._fork = served, fork
+
+    def _run(self, arguments: list[str], scratch: Path) -> None:
+        with Caller({FLOW: self._served}, self._fork, quiet=True) as caller:
+            Program.find().run([*arguments, f"--flow={write_flow(scratch)}"], True, caller)
+
+    def state_dict(self) -> dict[str, Tensor]:
+        return self._served.flow.state_dict(self._path("policy.h5"))

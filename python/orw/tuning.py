@@ -7,6 +7,7 @@ from typing import Any, overload
 
 import pandas as pd
 
+from .flow import Flow
 from .models import Pipeline, tune_model
 from .program import TuneError
 from .tables import tune_table
@@ -16,7 +17,7 @@ __all__ = ["TuneError", "TuneResult", "tune"]
 
 
 @overload
-def tune(model: str | os.PathLike[str] | Pipeline, reward: Callable[..., object] | str, calls: int | None = None, *,
+def tune(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable[..., object] | str, calls: int | None = None, *,
          out: str | os.PathLike[str] = "results/tune", minimise: bool = False, alpha: float | None = None, control: bool = False,
          seed: int = 1, jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
          keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None) -> TuneResult: ...
@@ -34,7 +35,7 @@ def tune(*arguments: Any, **options: Any) -> TuneResult | pd.DataFrame:
     """Fine-tunes a model for a reward, or searches for better rows of a table.
 
     tune(model, reward, calls=None, *, out="results/tune", ...) returns a TuneResult.
-        `model` is a name of the Hugging Face Hub, a pipeline of diffusers, a folder, a model file or a name such as "digits-latent".
+        `model` is an orw.Flow, a name of the Hugging Face Hub, a pipeline of diffusers, a folder, a model file or a name such as "digits-latent".
         `reward` returns a number for each image of a batch. Annotate its parameter with torch.Tensor for [N, C, H, W] from 0 to 1,
         or with list[PIL.Image.Image]; otherwise it gets a NumPy array [N, H, W, C] from -1 to 1. A text names a reward of `orw tune`.
         `control=True` repeats the run without the reward.

@@ -20,7 +20,7 @@ git ls-files -z 'src/*.[ch]' 'include/orw/*.h' 'experiments/*.[ch]' | xargs -0 g
             "context base downloads base relay base redact base shell base copy store driver program job_table program call_limit loop " \
             "pages base textfile base home base imported store named base version base diffusion model labels model latent model pipeline store " \
             "wasserstein metric metrics metric sections fit reward_plugin reward experiment program recompute tensor frozen tensor " \
-            "deviation tensor fold model " \
+            "deviation tensor external tensor fold model torch model " \
             "columns data dataset data pretrained store resize data tabular data judge metric terms method pool parallel cost fit prompted fit " \
             "blend model solver flow score_cache reward reward_history reward", pairs, " ")
         for (i = 1; pairs[i]; i += 2) module_of[pairs[i]] = pairs[i + 1]

@@ -13,12 +13,14 @@
 #include "images.h"
 #include "orw/private/solver.h"
 #include "orw/private/space.h"
+#include "orw/private/torch.h"
 #include "prompts.h"
 
 static const char usage[] =
     "usage: orw sample MODEL.h5 OUT [--count N] [--seed S] [--solver NAME] [--steps N] [--tolerance X]\n"
     "                                  [--label L | --prompt TEXT] [--guidance G] [--shift S] [--clip X]\n"
-    "                                  [--prompts PROMPTS.h5] [--decoder DECODER.h5] [--base BASE.h5]\n"
+    "                                  [--prompts PROMPTS.h5] [--decoder DECODER.h5] [--base BASE.h5] [--flow "
+    "FILE.py]\n"
     "                                  [--precision f32|bf16] [--text DIR] [--no-t5] [--t5-tokens N] "
     "[--decimal-comma]\n"
     "Draws from a saved flow model. OUT is NAME.h5, a samples file, of which `orw grid` makes a sheet; NAME.npy, "
@@ -48,14 +50,15 @@ static const char usage[] =
     "  --decoder FILE  latents become images: the decoder that orw import found beside the model\n"
     "  --precision P   bf16: operands of its products are rounded to bfloat16 (default f32)\n"
     "  --base FILE     the model that a file of adapters belongs to, where it is no longer where that file says\n"
+    "  --flow FILE.py  the PyTorch model that a policy has the tuned weights of; it may also stand for MODEL.h5\n"
     "  --decimal-comma NAME.csv gets decimal commas and semicolons, NAME.tsv decimal commas\n"
     "Without --prompt, and without --label for --prompts, the condition is the empty one.\n";
 
 enum { BATCH = 64, each = -2 /* label after label */ };
 
 typedef struct request {
-    const char *model, *out, *solver, *tolerance, *prompt, *guidance, *shift, *prompts, *decoder, *base, *precision,
-        *clip;
+    const char *model, *out, *solver, *tolerance, *prompt, *guidance, *shift, *prompts, *decoder, *base, *flow,
+        *precision, *clip;
     int count, seed, steps, label;
     bool decimal_comma;
     orw_cli_words words;
@@ -334,6 +337,10 @@ static orw_status open_decoder(const request *asked, models *m) {
 static orw_status open_models(const request *asked, models *m) {
     orw_type precision;
     ORW_CALL(orw_model_load_on(asked->model, asked->base, &m->flow.network, &m->flow.values, m->digest));
+    if (asked->flow && (!orw_network_is_torch(m->flow.network) || !orw_is_torch_source(asked->flow)))
+        return orw_error(ORW_ERR_INPUT, "--flow: found %s beside a %s, expected FILE.py beside a policy of PyTorch",
+                         asked->flow, orw_network_kind(m->flow.network));
+    if (asked->flow) ORW_CALL(orw_torch_open(asked->flow));
     if (!orw_type_find(asked->precision, &precision))
         return orw_error(ORW_ERR_INPUT, "--precision: '%s', expected f32 or bf16", asked->precision);
     orw_network_round(m->flow.network, precision);
@@ -469,6 +476,7 @@ int orw_cli_sample(int argc, char **argv) {
                                       {"--decoder", ORW_CLI_TEXT, &asked.decoder, 0, 0},
                                       {"--tolerance", ORW_CLI_TEXT, &asked.tolerance, 0, 0},
                                       {"--base", ORW_CLI_MODEL, &asked.base, 0, 0},
+                                      {"--flow", ORW_CLI_TEXT, &asked.flow, 0, 0},
                                       {"--precision", ORW_CLI_TEXT, &asked.precision, 0, 0},
                                       {"--decimal-comma", ORW_CLI_SWITCH, &asked.decimal_comma, 0, 0},
                                       ORW_CLI_WORDS_OPTIONS(asked.words),

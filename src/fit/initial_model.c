@@ -9,6 +9,7 @@
 #include "orw/pipeline.h"
 #include "orw/private/context.h"
 #include "orw/private/prompted.h"
+#include "orw/private/torch.h"
 
 bool orw_model_is_given(const orw_config *config, const char *key) {
     const char *name = orw_config_has(config, key) ? orw_config_text(config, key) : "";
@@ -145,6 +146,9 @@ static orw_status keep(const orw_fit *fit, const orw_fit_recipe *recipe, orw_fie
 static orw_status locate(const orw_config *config, const char *key, char *path, bool *bundled) {
     const char *name = orw_config_text(config, key);
     char found[ORW_OUTPUT], reason[1024];
+    if (orw_is_torch_source(name) && orw_config_has(config, "python.interpreter") &&
+        strcmp(orw_config_text(config, "python.interpreter"), "python3") != 0)
+        orw_torch_use_interpreter(orw_config_text(config, "python.interpreter"));
     const bool bare = orw_model_is_bare_name(name); /* then it is a name, whatever lies in the working directory */
     if ((bare ? orw_model_by_name : orw_model_locate)(name, found) != ORW_OK) {
         snprintf(reason, sizeof reason, "%s", orw_error_text());

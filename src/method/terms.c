@@ -46,7 +46,7 @@ static bool allocate(orw_terms *terms, bool step) {
 /* Losses are squared errors among v, u, v_old and v_ref, so one factor on all four weighs t alike in every term of
  * every method. It leaves the minimiser at each point where it is. */
 static bool damp(orw_terms *terms) {
-    if (terms->most_gain == 0 || !orw_network_is_diffusion(terms->network)) return true;
+    if (terms->most_gain == 0 || !orw_network_has_schedule(terms->network)) return true;
     terms->damping = orw_tape_scratch(terms->tape, (size_t)terms->count * sizeof(float));
     for (size_t i = 0; terms->damping && i < (size_t)terms->count; i++) {
         terms->damping[i] = orw_diffusion_damping(terms->network, terms->most_gain, terms->t[i]);

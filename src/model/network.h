@@ -45,7 +45,8 @@ typedef struct orw_architecture {
     KIND(preference)                                                                                                   \
     KIND(unet2d)                                                                                                       \
     KIND(resmlp)                                                                                                       \
-    KIND(autoencoder)
+    KIND(autoencoder)                                                                                                  \
+    KIND(torch)
 #define ORW_ARCHITECTURE_DECLARED(name) extern const orw_architecture orw_##name;
 ORW_ARCHITECTURES(ORW_ARCHITECTURE_DECLARED)
 
@@ -70,8 +71,10 @@ struct orw_network {
     int autoencoder_first;    /* number of the first of its parameters among the flow's */
     double blend_until;       /* before this t, v is blended with that of a reference that it carries; 0: never */
     int reference_first;      /* number of the first of the reference's parameters */
-    orw_columns *columns;     /* that a flow of a table's rows carries; NULL: none */
-    orw_status status;        /* first failure while adding parameters: checked once, when the network is built */
+    const struct orw_schedule *schedule; /* by which its prediction becomes a velocity; in `plan`; NULL: it is one */
+    int decoded[3];                      /* height, width and channels of what its own decoder makes; 0: it has none */
+    orw_columns *columns;                /* that a flow of a table's rows carries; NULL: none */
+    orw_status status; /* first failure while adding parameters: checked once, when the network is built */
     void *plan;
     orw_replica shared_values, shared_frozen; /* after orw_network_share */
 };
@@ -105,6 +108,9 @@ void orw_network_add_frozen(orw_network *network, const char *prefix, const orw_
 /* The described network, with the numbers of each parameter that `from` has under the same name and size. */
 orw_status orw_network_remake(const orw_network *from, const float *values, const orw_dictionary *description,
                               orw_network **made, float **made_values);
+
+/* samples[count] of x[count], by the decoder of a flow in PyTorch. */
+orw_status orw_torch_decode(const orw_network *network, int count, const float *x, float *samples);
 
 /* ---- class labels of a U-Net (labels.c) ---- */
 

@@ -27,7 +27,7 @@ static const unsigned char adapter[] = {
 #include "orw_worker.h"
     0};
 
-enum { MOST_LISTED = 120 };
+enum { MOST_LISTED = 112 };
 _Static_assert(7 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
 
 /* The texts of the words behind the interpreter's. */

@@ -1,9 +1,10 @@
 /* latents.c - images that are decoded from a flow's vectors, by its own autoencoder or by a large pre-trained decoder.
  */
 #include "kinds.h"
+#include "orw/private/torch.h"
 
 static bool matches(const orw_space *space) {
-    return space->decoder.network != NULL;
+    return space->decoder.network || orw_torch_has_decoder(space->flow);
 }
 
 static bool matches_large(const orw_space *space) {

@@ -2,6 +2,7 @@
 #include "model_file.h"
 #include "orw/latent.h"
 #include "orw/pipeline.h"
+#include "orw/private/torch.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
@@ -135,8 +136,17 @@ static orw_status read_base(const orw_source *s, const char *given, orw_network 
 
 /* ---------------------------------------------------------------- reading --------------------------------------- */
 
+static orw_status load_torch(const char *source, orw_network **network, float **values, char digest[17]) {
+    *network = NULL;
+    *values = NULL;
+    orw_status status = orw_torch_create(source, network, values);
+    if (status == ORW_OK && digest) status = orw_model_digest(*network, *values, digest);
+    return orw_model_finish(status, network, values);
+}
+
 orw_status orw_model_load_on(const char *path, const char *base, orw_network **network, float **values,
                              char digest[17]) {
+    if (!base && orw_is_torch_source(path)) return load_torch(path, network, values, digest);
     if (!base && orw_is_pipeline(path)) return orw_pipeline_load(path, network, values, digest);
     orw_source s;
     *network = NULL;

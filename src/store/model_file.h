@@ -33,6 +33,7 @@ orw_status orw_source_named(const char *path, orw_status status);
 uint64_t orw_model_digest_texts(const orw_dictionary *description);
 uint64_t orw_model_digest_origin(const orw_origin *origin, uint64_t digest);
 uint64_t orw_model_digest_parameter(const orw_parameter *parameter, const float *torch, uint64_t digest);
+orw_status orw_model_digest(const orw_network *network, const float *values, char text[17]); /* as its file has it */
 /* Room for the largest parameter in PyTorch's layout. */
 float *orw_model_scratch(const orw_network *network);
 

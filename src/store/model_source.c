@@ -47,6 +47,19 @@ float *orw_model_scratch(const orw_network *network) {
     return torch;
 }
 
+orw_status orw_model_digest(const orw_network *network, const float *values, char text[17]) {
+    uint64_t digest = orw_model_digest_texts(orw_network_description(network));
+    float *torch = orw_model_scratch(network);
+    if (!torch) return ORW_ERR_SYSTEM;
+    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+        orw_parameter_export(orw_network_parameter(network, i), values, torch);
+        digest = orw_model_digest_parameter(orw_network_parameter(network, i), torch, digest);
+    }
+    free(torch);
+    snprintf(text, 17, "%016" PRIx64, digest);
+    return ORW_OK;
+}
+
 /* ---------------------------------------------------------------- parameters ------------------------------------ */
 
 static orw_status check_shape(const orw_parameter *parameter, const orw_h5_array *array, const char *path) {

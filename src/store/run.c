@@ -3,6 +3,7 @@
  * the rows before. The tables are small (a paper-length run has some megabytes), and writing is skipped when it has had
  * its share of the time. */
 #include "run.h"
+#include "orw/private/torch.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -279,6 +280,7 @@ orw_status orw_run_file_read(const char *path, const char *table, int *columns, 
 
 orw_status orw_run_file_provenance(const char *path, orw_dictionary *into) {
     hid_t file, group = H5I_INVALID_HID;
+    if (orw_is_torch_source(path)) return orw_torch_provenance(path, into);
     if (orw_is_pipeline(path)) return orw_pipeline_provenance(path, into);
     ORW_CALL(orw_h5_open(path, NULL, &file));
     orw_status status = orw_h5_open_group(file, path, "provenance", &group);

@@ -1,5 +1,6 @@
 /* settings.c - turns the command line of `orw tune` into keys. The defaults are configurations in examples/. */
 #include <ctype.h>
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -12,6 +13,7 @@
 #include "orw/pipeline.h"
 #include "orw/private/blend.h"
 #include "orw/private/redact.h"
+#include "orw/private/torch.h"
 #include "orw/store.h"
 #include "orw/textfile.h"
 #include "tune.h"
@@ -20,7 +22,7 @@ static bool ends_with(const char *text, const char *end) {
     return strlen(text) >= strlen(end) && strcasecmp(text + strlen(text) - strlen(end), end) == 0;
 }
 
-typedef enum task { TABLE, FOLDER, LATENT, PIXELS, DIFFUSION, TEXT } task;
+typedef enum task { TABLE, FOLDER, LATENT, PIXELS, DIFFUSION, TEXT, TORCH, TORCH_MEDIUM, TORCH_LARGE } task;
 
 static orw_status read_defaults(task of, tune_settings *settings) {
     static const char *const names[][2] = {[TABLE] = {"designs", "designs"},
@@ -28,7 +30,10 @@ static orw_status read_defaults(task of, tune_settings *settings) {
                                            [LATENT] = {"tune-latent", "adaptive"},
                                            [PIXELS] = {"tune-pixels", "adaptive-pixels"},
                                            [DIFFUSION] = {"tune-diffusion", "adaptive-diffusion"},
-                                           [TEXT] = {"tune-text", "adaptive-diffusion"}};
+                                           [TEXT] = {"tune-text", "adaptive-diffusion"},
+                                           [TORCH] = {"tune-torch", "tune-torch"},
+                                           [TORCH_MEDIUM] = {"tune-torch-medium", "tune-torch-medium"},
+                                           [TORCH_LARGE] = {"tune-torch-large", "tune-torch-large"}};
     if (settings->earlier_defaults && of != TABLE)
         orw_log("this run keeps the defaults of version 0.4.0; another --out gets those that damage the pictures less");
     orw_format(settings->defaults, "%s/examples/%s.conf", orw_source_directory(),
@@ -45,12 +50,50 @@ static bool is_plain_text(const tune_request *request, const orw_dictionary *giv
     return request->text && (!request->reward || strcmp(request->reward, "clip") == 0);
 }
 
+/* Another CPU may round a rate to its neighbour, which must not make the folder's run stale. */
+static orw_status set_rate(const char *out, double rate, orw_dictionary *keys) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *stored = NULL;
+    ORW_CALL(orw_dictionary_create(&stored));
+    const char *path = ORW_FORMAT("%s/tune.conf", out);
+    const char *earlier = orw_file_exists(path) && orw_tune_read_keys(path, stored) == ORW_OK
+                              ? orw_dictionary_get(stored, "finetune.rate")
+                              : NULL;
+    if (earlier && fabs(log(atof(earlier) / rate)) < 0.2)
+        return orw_dictionary_set(keys, "finetune.rate", "%s", earlier);
+    return orw_dictionary_set(keys, "finetune.rate", "%.2g", rate);
+}
+
+/* The defaults go by what one pass of one sample costs. */
+static orw_status start_from_torch(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
+    ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
+    ORW_LOCAL(orw_free) float *values = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    double operations = 0, rate = 0;
+    orw_torch_use_interpreter(orw_dictionary_get(given, "python.interpreter"));
+    ORW_CALL(orw_model_load(request->source, &network, &values, NULL));
+    ORW_CALL(orw_dictionary_create(&about));
+    ORW_CALL(orw_torch_provenance(request->source, about));
+    ORW_CALL(orw_dictionary_real(about, "torch.operations", 0, &operations));
+    orw_log("engine: %s runs the model", orw_dictionary_get(about, "torch"));
+    ORW_CALL(read_defaults(operations < 1e7 ? TORCH : operations < 2e9 ? TORCH_MEDIUM : TORCH_LARGE, settings));
+    if (!orw_dictionary_get(given, "finetune.rate")) {
+        ORW_CALL(orw_tune_choose_rate(network, values, &rate));
+        ORW_CALL(set_rate(request->out, rate, settings->keys));
+    }
+    orw_torch_close(); /* the ranks need its memory */
+    return orw_dictionary_set(settings->keys, "base.init", "%s", request->source);
+}
+
 static orw_status start_from_model(const tune_request *request, const orw_dictionary *given, const char *path,
                                    tune_settings *settings) {
     const char *source = request->source;
     ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
     ORW_CALL(orw_model_load(path, &network, &values, NULL));
+    if (orw_network_is_torch(network))
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: found the tuned weights of a PyTorch model, expected a flow that has loaded them",
+                         source);
     if (orw_network_columns(network))
         return orw_error(ORW_ERR_INPUT, "%s: found a model of a table, expected the table itself", source);
     const bool latent = orw_network_autoencoder(network, values).network;
@@ -93,6 +136,7 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
     char path[ORW_OUTPUT];
     if (strncmp(source, "table:", 6) == 0) return start_from_data("table", source + 6, settings);
     if (strncmp(source, "folder:", 7) == 0) return start_from_data("folder", source + 7, settings);
+    if (orw_is_torch_source(source)) return start_from_torch(request, given, settings);
     /* A user's folder called "photos" is not the model of that name. The Hub's cache has refs/main. */
     const bool model = orw_is_pipeline(source) || *orw_pipeline_class(source, (char[ORW_JSON_TEXT]){""}) ||
                        orw_file_exists(ORW_FORMAT("%s/model_index.json", source)) ||
@@ -104,8 +148,6 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
                          "%s: no such file or model; expected a table, a folder of pictures, a model file or a name "
                          "such as digits-latent",
                          source);
-    if (ends_with(path, ".py"))
-        return orw_error(ORW_ERR_INPUT, "%s: found a reward first, expected the model or table before it", source);
     ORW_CALL(check_imported(source, path));
     if (ends_with(path, ".h5") || orw_cli_is_folder(path)) return start_from_model(request, given, path, settings);
     return start_from_data("table", source, settings);

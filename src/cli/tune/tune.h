@@ -53,6 +53,9 @@ typedef struct tune_run {
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings);
 
+/* rate.c: for finetune.rate, from a few passes of the network. */
+orw_status orw_tune_choose_rate(const orw_network *network, float *values, double *rate);
+
 /* keys.c: configuration files as dictionaries. `orw run` checks names and values. */
 orw_status orw_tune_read_keys(const char *path, orw_dictionary *keys);
 orw_status orw_tune_assign_keys(const orw_cli_texts *assignments, orw_dictionary *keys);

@@ -1,7 +1,7 @@
 /* schedule.c - x_t = (1 - t) noise + t x1, divided by n = sqrt(t^2 + (1 - t)^2), is a diffusion model's input at the
  * step where sigma / alpha = (1 - t) / t. So its prediction there gives the flow's velocity, exactly. A network of
  * diffusers that is a flow already only counts time the other way. */
-#include "schedule.h"
+#include "../schedule.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -97,6 +97,17 @@ static double step_of(const orw_schedule *s, double log_ratio) {
     return low + (log_ratio - s->log_ratio[low]) / (s->log_ratio[high] - s->log_ratio[low]);
 }
 
+orw_status orw_schedule_describe_straight(orw_network *network, const orw_dictionary *given, orw_schedule *s) {
+    const double margin = 0.005; /* from the end of the path at which v divides by zero */
+    int is_sample;
+    ORW_CALL(orw_describe_choice(network, given, "straight_prediction", "noise|sample", &is_sample));
+    *s = (orw_schedule){.prediction = is_sample ? ORW_PREDICTS_IMAGE : ORW_PREDICTS_NOISE,
+                        .straight = true,
+                        .least = is_sample ? 0 : margin,
+                        .most = is_sample ? 1 - margin : 1};
+    return ORW_OK;
+}
+
 orw_schedule_point orw_schedule_at(const orw_schedule *s, double t) {
     if (s->prediction == ORW_PREDICTS_FLOW) return (orw_schedule_point){(float)((1 - t) * s->steps), 1, 0, -1};
     t = fmin(fmax(t, s->least), s->most);
@@ -104,5 +115,6 @@ orw_schedule_point orw_schedule_at(const orw_schedule *s, double t) {
     double keep = 1 / t, gain = -keep;
     if (s->prediction == ORW_PREDICTS_V) keep = (2 * t - 1) / (n * n), gain = -1 / n;
     if (s->prediction == ORW_PREDICTS_IMAGE) gain = 1 / (1 - t), keep = -gain;
+    if (s->straight) return (orw_schedule_point){(float)t, 1, (float)keep, (float)gain};
     return (orw_schedule_point){(float)step_of(s, log((1 - t) / t)), (float)(1 / n), (float)keep, (float)gain};
 }

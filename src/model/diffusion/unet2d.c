@@ -65,14 +65,14 @@ static orw_tensor *run_layer(const orw_pass *pass, const unet2d *u, const layer 
 }
 
 /* Angles reach 1,000, so they are rounded to float32 where diffusers rounds them. */
-static orw_tensor *step_features(orw_tape *tape, const unet2d *u, int batch, const orw_schedule_point *at) {
+static orw_tensor *step_features(orw_tape *tape, const unet2d *u, int batch, const float *step) {
     const int half = u->features / 2;
     orw_tensor *features = orw_tape_tensor(tape, 2, (int[]){batch, u->features});
     for (int i = 0; features && i < batch; i++) {
         float *row = features->data + (size_t)i * (size_t)u->features;
         row[u->features - 1] = 0; /* stays where their number is odd */
         for (int j = 0; j < half; j++) {
-            const float angle = at[i].step * expf(-logf(10000) * (float)j / (float)(half - u->frequency_shift));
+            const float angle = step[i] * expf(-logf(10000) * (float)j / (float)(half - u->frequency_shift));
             row[u->cosines_first ? half + j : j] = sinf(angle);
             row[u->cosines_first ? j : half + j] = cosf(angle);
         }
@@ -81,10 +81,10 @@ static orw_tensor *step_features(orw_tape *tape, const unet2d *u, int batch, con
 }
 
 /* SiLU of (the MLP of the step's features, plus the label's row). */
-static orw_tensor *embed(const orw_pass *pass, const unet2d *u, const orw_input *in, const orw_schedule_point *at) {
+static orw_tensor *embed(const orw_pass *pass, const unet2d *u, const orw_input *in) {
     orw_tape *tape = pass->tape;
     const int batch = in->x->shape[0];
-    orw_tensor *e = orw_pass_linear(pass, step_features(tape, u, batch, at), u->time_in);
+    orw_tensor *e = orw_pass_linear(pass, step_features(tape, u, batch, in->t->data), u->time_in);
     e = orw_pass_linear(pass, orw_silu(tape, e), u->time_out);
     return orw_silu(tape, orw_pass_labels(pass, &u->labels, in, e));
 }
@@ -108,23 +108,19 @@ static orw_tensor *predict(const orw_pass *pass, const unet2d *u, orw_tensor *h,
     return u->schedule.learns_variance ? orw_slice_channels(tape, h, 0, pass->network->channels) : h;
 }
 
-static orw_tensor *velocity(const orw_pass *pass, const orw_input *in) {
+static orw_tensor *predict_at_step(const orw_pass *pass, const orw_input *in) {
     const unet2d *u = pass->network->plan;
     orw_tape *tape = pass->tape;
-    const size_t batch = (size_t)in->x->shape[0];
-    orw_schedule_point *at = orw_tape_scratch(tape, batch * sizeof *at);
-    float *input = orw_tape_scratch(tape, 4 * batch * sizeof *input);
-    if (!in->t || !at || !input) return NULL;
-    float *keep = input + batch, *gain = keep + batch, *shift = gain + batch;
-    for (size_t i = 0; i < batch; i++) {
-        at[i] = orw_schedule_at(&u->schedule, in->t->data[i]);
-        input[i] = u->centres ? 2 * at[i].input : at[i].input;
-        keep[i] = at[i].keep, gain[i] = at[i].gain, shift[i] = -1;
-    }
-    orw_tensor *x = orw_scale_samples(tape, in->x, input);
-    if (u->centres) x = orw_add(tape, x, orw_broadcast_samples(tape, x, shift));
-    orw_tensor *predicted = orw_scale_samples(tape, predict(pass, u, x, embed(pass, u, in, at)), gain);
-    orw_tensor *v = orw_add(tape, orw_scale_samples(tape, in->x, keep), predicted);
+    orw_tensor *x = in->x;
+    float *shift = x ? orw_tape_scratch(tape, (size_t)x->shape[0] * sizeof *shift) : NULL;
+    if (!shift) return NULL;
+    for (int i = 0; i < x->shape[0]; i++) shift[i] = -1;
+    if (u->centres) x = orw_add(tape, orw_scale(tape, x, 2), orw_broadcast_samples(tape, x, shift));
+    return predict(pass, u, x, embed(pass, u, in));
+}
+
+static orw_tensor *velocity(const orw_pass *pass, const orw_input *in) {
+    orw_tensor *v = orw_schedule_velocity(pass, in, predict_at_step);
     orw_pass_show(pass, UNET2D_VELOCITY, v);
     return v;
 }
@@ -138,15 +134,4 @@ const orw_architecture orw_unet2d = {"unet2d", orw_unet2d_keys, orw_unet2d_build
 
 bool orw_network_is_diffusion(const orw_network *network) {
     return network->architecture == &orw_unet2d;
-}
-
-float orw_diffusion_damping(const orw_network *network, double most, float t) {
-    if (!orw_network_is_diffusion(network)) return 1;
-    const unet2d *u = network->plan;
-    if (u->schedule.prediction == ORW_PREDICTS_FLOW) return 1;
-    return (float)fmin(1, most / fabsf(orw_schedule_at(&u->schedule, t).gain));
-}
-
-double orw_diffusion_earliest(const orw_network *network) {
-    return orw_diffusion_damping(network, ORW_DIFFUSION_GAIN, 0) < 1 ? 1.0 / 24 : 0;
 }

@@ -3,7 +3,7 @@
 #ifndef ORW_MODEL_UNET2D_H
 #define ORW_MODEL_UNET2D_H
 
-#include "schedule.h"
+#include "../schedule.h"
 
 enum { MOST_LEVELS = 8, MOST_RESIDUALS = 8, MOST_LAYERS = 4 * MOST_LEVELS * (MOST_RESIDUALS + 1) + 4, ABSENT = -1 };
 

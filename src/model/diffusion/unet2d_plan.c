@@ -263,6 +263,7 @@ orw_status orw_unet2d_build(orw_network *network, const orw_dictionary *given) {
     ORW_CALL(describe_inputs(&b, given));
     ORW_CALL(describe_blocks(&b, given));
     ORW_CALL(orw_schedule_describe(network, given, &u->schedule));
+    network->schedule = &u->schedule;
     ORW_CALL(keep_note(network, given, ORW_NOTE_SCHEDULER));
     ORW_CALL(keep_note(network, given, ORW_NOTE_PIPELINE));
     ORW_CALL(check_sizes(&b));

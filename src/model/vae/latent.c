@@ -39,7 +39,7 @@ bool orw_same_autoencoder(orw_decoder a, orw_decoder b) {
 /* ---------------------------------------------------------------- images of latents ----------------------------- */
 
 orw_status orw_decoder_fits(orw_decoder decoder, const orw_network *flow) {
-    if (flow->autoencoder || flow->columns)
+    if (flow->autoencoder || flow->columns || flow->decoded[0])
         return orw_error(ORW_ERR_INPUT, "found a decoder for a model that has its own, expected none");
     if (!orw_decoder_factor(decoder.network))
         return orw_error(ORW_ERR_INPUT, "holds a %s, expected a decoder (vae_decoder)",
@@ -53,6 +53,7 @@ void orw_decoded_shape(orw_decoder decoder, const orw_network *flow, int *height
     const int factor = decoder.network ? orw_decoder_factor(decoder.network) : 0;
     orw_network_shape(decoder.network && !factor ? decoder.network : flow, height, width, channels);
     if (flow->columns) *channels = flow->columns->count;
+    if (flow->decoded[0]) *height = flow->decoded[0], *width = flow->decoded[1], *channels = flow->decoded[2];
     if (!factor) return;
     *height *= factor;
     *width *= factor;
@@ -67,6 +68,7 @@ orw_status orw_decode(orw_decoder decoder, const orw_network *flow, orw_tape *ta
                       float *images) {
     enum { PIECE = 64 }; /* images whose activations are held at once */
     int height, width, channels;
+    if (flow->decoded[0]) return orw_torch_decode(flow, count, latents, images);
     if (flow->columns) {
         orw_columns_restore(flow->columns, count, latents, images);
         return ORW_OK;

@@ -1,0 +1,216 @@
+/* server.c - starts the Python process of a source, and exchanges arrays with it. */
+#include "server.h"
+
+#include <errno.h>
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "orw/home.h"
+#include "orw/local.h"
+#include "orw/private/child.h"
+#include "orw/private/torch.h"
+
+enum { DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE };
+enum { SLOTS = 3 }; /* vectors of weights that the server holds: those of v, v_old and v_ref */
+
+typedef struct request {
+    int32_t operation, count, slot, changed; /* whether the slot has other weights than at its last request */
+    uint64_t pass, bytes;                    /* names a recorded pass; the size of the arrays' memory */
+} request;
+
+/* Memory that the server opens by its path. */
+typedef struct shared {
+    int file;
+    char path[64];
+    float *data;
+    size_t bytes;
+} shared;
+
+static struct server {
+    char source[ORW_FORMATTED], name[256];
+    orw_child *child;
+    orw_dictionary *description;
+    size_t P;
+    shared weights; /* [SLOTS + 1, P]; the last is for gradients, and for the source's own values */
+    shared arrays;  /* t[count], conditions[count], and then an argument or its result */
+    const float *owner[SLOTS];
+    uint64_t used[SLOTS], clock;
+} self = {.weights.file = -1, .arrays.file = -1};
+
+/* ---------------------------------------------------------------- shared memory --------------------------------- */
+
+static void unmap(shared *memory) {
+    if (memory->data) munmap(memory->data, memory->bytes);
+    memory->data = NULL;
+    memory->bytes = 0;
+}
+
+static orw_status create_shared(shared *memory) {
+    memory->file = memfd_create("orw", MFD_CLOEXEC);
+    if (memory->file < 0) return orw_error(ORW_ERR_SYSTEM, "%s: no shared memory: %s", self.name, strerror(errno));
+    snprintf(memory->path, sizeof memory->path, "/proc/%ld/fd/%d", (long)getpid(), memory->file);
+    return ORW_OK;
+}
+
+/* It only grows, and keeps its content. */
+static orw_status reserve(shared *memory, size_t bytes) {
+    struct stat about;
+    if (bytes <= memory->bytes) return ORW_OK;
+    unmap(memory);
+    const bool sized = fstat(memory->file, &about) == 0 &&
+                       ((size_t)about.st_size >= bytes || ftruncate(memory->file, (off_t)bytes) == 0);
+    void *data = sized ? mmap(NULL, bytes, PROT_READ | PROT_WRITE, MAP_SHARED, memory->file, 0) : MAP_FAILED;
+    if (data == MAP_FAILED)
+        return orw_error(ORW_ERR_SYSTEM, "%s: no shared memory of %zu bytes: %s", self.name, bytes, strerror(errno));
+    memory->data = data;
+    memory->bytes = bytes;
+    return ORW_OK;
+}
+
+/* ---------------------------------------------------------------- the process ----------------------------------- */
+
+void orw_torch_close(void) {
+    orw_child_end(&self.child);
+    orw_dictionary_destroy(&self.description);
+    for (shared *const *memory = (shared *const[]){&self.weights, &self.arrays, NULL}; *memory; memory++) {
+        unmap(*memory);
+        if ((*memory)->file >= 0) close((*memory)->file);
+    }
+    self = (struct server){.weights.file = -1, .arrays.file = -1};
+}
+
+/* A pass may take any time. */
+static orw_status ask(request asked) {
+    asked.bytes = self.arrays.bytes;
+    return orw_child_ask(self.child, &asked, sizeof asked, 0, NULL, INFINITY);
+}
+
+/* In a source tree the package need not be installed. -c would search the working directory first. */
+static const char start[] =
+    "import sys; sys.path[:] = [*filter(None, sys.path), sys.argv.pop(1)]\n"
+    "try: from orw.passes import main\n"
+    "except ImportError as error: sys.exit(f'{error} in {sys.executable}; expected a Python with PyTorch "
+    "and the package orw, which python.interpreter or the variable ORW_PYTHON names')\n"
+    "main(*sys.argv[1:])";
+
+void orw_torch_use_interpreter(const char *python) {
+    if (python) setenv("ORW_PYTHON", orw_home_expand(python), 1);
+}
+
+static orw_status start_server(void) {
+    char *python = getenv("ORW_PYTHON"), *package = ORW_FORMAT("%s/python", orw_source_directory());
+    char *words[] = {"/usr/bin/env",
+                     python && *python ? python : "python3",
+                     "-c",
+                     (char *)start,
+                     package,
+                     self.source,
+                     self.weights.path,
+                     self.arrays.path,
+                     NULL};
+    enum { FIRST_OWN = 5 };
+    const char *caller = orw_child_caller(self.source);
+    ORW_CALL(create_shared(&self.weights));
+    ORW_CALL(create_shared(&self.arrays));
+    return orw_child_start(
+        &(orw_child_command){.name = self.name, .words = words + (caller ? FIRST_OWN : 0), .caller = caller},
+        &self.child);
+}
+
+/* The server writes keys and values, each with its NUL, and an empty key. */
+static orw_status read_description(void) {
+    struct stat about;
+    int parameters = 0;
+    ORW_CALL(ask((request){.operation = DESCRIBE}));
+    ORW_CALL(orw_dictionary_create(&self.description));
+    if (fstat(self.arrays.file, &about) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: %s", self.name, strerror(errno));
+    ORW_CALL(reserve(&self.arrays, (size_t)about.st_size + 2));
+    for (const char *key = (const char *)self.arrays.data, *value; *key; key = value + strlen(value) + 1) {
+        value = key + strlen(key) + 1;
+        ORW_CALL(orw_dictionary_set(self.description, key, "%s", value));
+    }
+    ORW_CALL(orw_dictionary_int(self.description, "parameters", 0, &parameters));
+    self.P = (size_t)parameters;
+    return reserve(&self.weights, (SLOTS + 1) * self.P * sizeof(float));
+}
+
+orw_status orw_torch_open(const char *source) {
+    static bool ends_at_exit;
+    source = orw_home_expand(source);
+    if (self.description && strcmp(self.source, source) == 0) return ORW_OK;
+    orw_torch_close();
+    if (!ends_at_exit) ends_at_exit = atexit(orw_torch_close) == 0;
+    orw_format(self.source, "%s", source);
+    snprintf(self.name, sizeof self.name, "%s", source);
+    orw_status status = start_server();
+    if (status == ORW_OK) status = read_description();
+    if (status != ORW_OK) orw_torch_close();
+    return status;
+}
+
+const orw_dictionary *orw_server_description(void) {
+    return self.description;
+}
+
+/* ---------------------------------------------------------------- requests -------------------------------------- */
+
+orw_status orw_server_base_values(float *values) {
+    ORW_CALL(ask((request){.operation = DESCRIBE}));
+    memcpy(values, self.weights.data + SLOTS * self.P, self.P * sizeof *values);
+    return ORW_OK;
+}
+
+/* A vector keeps its slot, and a new one takes the slot that has rested longest. Comparing costs a small part of any
+ * pass, and needs no word from whatever changes weights. */
+static request with_weights(request asked, const float *values) {
+    for (int s = 0; s < SLOTS && self.owner[asked.slot] != values; s++)
+        if (self.owner[s] == values || self.used[s] < self.used[asked.slot]) asked.slot = s;
+    float *slot = self.weights.data + (size_t)asked.slot * self.P;
+    asked.changed = !self.owner[asked.slot] || memcmp(slot, values, self.P * sizeof *values) != 0;
+    if (asked.changed) memcpy(slot, values, self.P * sizeof *values);
+    self.owner[asked.slot] = values;
+    self.used[asked.slot] = ++self.clock;
+    return asked;
+}
+
+/* Fills the arrays' memory, with room for a result of `size` numbers a sample at *result. */
+static orw_status put(const orw_server_batch *batch, size_t size, const float **result) {
+    const size_t count = (size_t)batch->count;
+    ORW_CALL(reserve(&self.arrays, count * (2 + (size > batch->D ? size : batch->D)) * sizeof(float)));
+    if (batch->t) memcpy(self.arrays.data, batch->t, count * sizeof(float));
+    if (batch->conditions) memcpy(self.arrays.data + count, batch->conditions, count * sizeof(int));
+    *result = memcpy(self.arrays.data + 2 * count, batch->x, count * batch->D * sizeof(float));
+    return ORW_OK;
+}
+
+orw_status orw_server_forward(const orw_server_batch *batch, const float *values, bool record, float *out) {
+    const float *result;
+    ORW_CALL(put(batch, batch->D, &result));
+    ORW_CALL(ask(with_weights(
+        (request){.operation = record ? RECORD : FORWARD, .count = batch->count, .pass = (uintptr_t)out}, values)));
+    memcpy(out, result, (size_t)batch->count * batch->D * sizeof *out);
+    return ORW_OK;
+}
+
+orw_status orw_server_backward(int count, size_t D, const float *values, const float *out, const float *gradient,
+                               float *grads) {
+    const float *unused, *found = self.weights.data + SLOTS * self.P;
+    request asked = {.operation = BACKWARD, .count = count, .pass = (uintptr_t)out};
+    while (asked.slot < SLOTS - 1 && self.owner[asked.slot] != values) asked.slot++;
+    ORW_CALL(put(&(orw_server_batch){.count = count, .D = D, .x = gradient}, D, &unused));
+    ORW_CALL(ask(asked));
+    for (size_t k = 0; k < self.P; k++) grads[k] += found[k];
+    return ORW_OK;
+}
+
+orw_status orw_server_decode(const orw_server_batch *batch, size_t size, float *samples) {
+    const float *result;
+    ORW_CALL(put(batch, size, &result));
+    ORW_CALL(ask((request){.operation = DECODE, .count = batch->count}));
+    memcpy(samples, result, (size_t)batch->count * size * sizeof *samples);
+    return ORW_OK;
+}
