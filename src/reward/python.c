@@ -139,6 +139,14 @@ static bool prepare_trial(orw_worker *me) {
     return quiet;
 }
 
+/* What is written from now on is no input of the reward, even for a process that is started again. Files get their times from
+ * this clock. */
+static void append_time(char key[ORW_REWARD_IDENTITY]) {
+    struct timespec now;
+    clock_gettime(CLOCK_REALTIME_COARSE, &now);
+    orw_append(key, ORW_REWARD_IDENTITY, " %lld", now.tv_sec * 1000000000LL + now.tv_nsec);
+}
+
 /* INTERPRETER -c START FILE FUNCTION FLAGS RECORD KEY LISTED..., as python/orw/worker/serve.py expects. */
 static orw_status open_as(orw_reward *self, const orw_reward_host *host, const char *argument, bool trial) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
@@ -172,6 +180,7 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
     snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
              quiet ? "quiet" : "", context && context->score_cache ? "budget" : "");
     orw_reward_history_locate(host->config, self->name, argument, own->record, own->key);
+    append_time(own->key);
     char **word = me->words,
          *more[] = {"-c", own->start, (char *)file, own->function, own->flags, own->record, own->key};
     while (*word) word++;

@@ -17,7 +17,6 @@ INSTALLED = (os.path.dirname(os.__file__) + "/", *(f"{sys.prefix}/{part}/" for p
 OF_LIBRARIES = re.compile(r"/\.|\.egg-info/|/__pycache__/|/torchinductor_|[\t\n]")
 # Libraries open these in compiled code, which raises no audit event. Their names in the reward's source tell instead.
 OPENED_UNSEEN = (".h5", ".hdf5", ".nc", ".safetensors", ".onnx", ".parquet", ".feather", ".db", ".sqlite")
-FILE_CLOCK = 5  # CLOCK_REALTIME_COARSE, from which files get their times
 
 
 def is_installed(path: str) -> bool:
@@ -38,15 +37,17 @@ def sha256(path: str) -> str:
 
 
 class Reads:
-    """Watches the code within `with`. `key` names the reward's version in `record`; `listed` are its parts already, the reward's file first."""
+    """Watches the code within `with`. `key` names the reward's version in `record`, and then the time at which the rank opened it.
+
+    `listed` are its parts already, the reward's file first."""
 
     active: Reads | None = None
     is_hooked = False  # an audit hook cannot be removed
 
     def __init__(self, record: str, key: str, listed: list[str]) -> None:
-        self.record, self.key = os.path.abspath(record), key
+        self.key, began = key.split(" ")
+        self.record, self.began = os.path.abspath(record), int(began)
         self.start, self.folder = os.getcwd(), os.path.dirname(os.path.realpath(listed[0]))
-        self.began = time.clock_gettime_ns(FILE_CLOCK)
         self.modules = set(sys.modules)
         # A traceback reads the sources of modules that the reward does not need.
         self.seen = {os.path.realpath(file) for file in (record, *listed, *module_files(self.modules))}
