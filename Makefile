@@ -197,7 +197,7 @@ fuzzers: $(filter $(BUILD)/tests/fuzz/%,$(TESTS))
 PREFIX  ?= /usr/local
 SHARED  ?= yes
 # The number rises when a public structure or function changes, or goes: programs linked against the old one would compute nonsense.
-SONAME  := liborw.so.0
+SONAME  := liborw.so.1
 VERSION   = $(shell sed -n 's/^version: *//p' CITATION.cff)
 ifneq ($(and $(filter install install-built,$(MAKECMDGOALS)),$(shell [ '$(DESTDIR)$(PREFIX)' -ef . ] && echo same)),)
 $(error PREFIX: found the source tree, expected another folder, such as $$HOME/.local)

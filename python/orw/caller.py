@@ -274,7 +274,7 @@ class Caller:
     def __enter__(self) -> Caller:
         return self
 
-    def __exit__(self, *_: object) -> None:
+    def __exit__(self, *failure: object) -> None:
         self.listener.close()
         for child, _ in self.served.values():
             self.dismiss(child, 0)

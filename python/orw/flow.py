@@ -95,7 +95,7 @@ class Flow:
 
     def modules(self) -> list[Module]:
         """Those of the network and of its decoder."""
-        owner = getattr(self.decoder, "__self__", self.decoder)
+        owner: Any = getattr(self.decoder, "__self__", self.decoder)
         return [*self.network.modules(), *(owner.modules() if owner is not None and hasattr(owner, "named_modules") else ())]
 
     @contextlib.contextmanager
@@ -125,7 +125,8 @@ class Flow:
             condition = [labels.to(like.device)] if self.count else []
         else:
             condition = [mapped(lambda rows: rows[labels.to(rows.device)].to(like.device, like.dtype if rows.is_floating_point() else None), self.table)]
-        found = unwrapped(self.forward(self.network, t, x, *condition) if self.forward else self.network(*((t, x) if self.order == "tx" else (x, t)), *condition))
+        pair = (t, x) if self.order == "tx" else (x, t)
+        found = unwrapped(self.forward(self.network, t, x, *condition) if self.forward else self.network(*pair, *condition))
         if str(self.schedule.get("variance_type")).startswith("learned") and found.shape[1] == 2 * x.shape[1]:
             return found[:, : x.shape[1]]
         return -found if self.noise_at and self.predicts == "velocity" and torch.is_tensor(found) else found

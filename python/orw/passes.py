@@ -149,7 +149,8 @@ def load(source: str) -> tuple[Flow, dict[str, Any]]:
     found = getattr(import_file(os.path.abspath(path)), name, None)
     flow = found() if callable(found) and not isinstance(found, torch.nn.Module) else found
     if not isinstance(flow, Flow):
-        raise Refusal(f"found {'no ' + repr(name) if found is None else type(flow).__name__}, expected a function {name} that returns an orw.Flow, and any reward after it")
+        what = f"no function {name}" if found is None else type(flow).__name__
+        raise Refusal(f"found {what}, expected a function {name} that returns an orw.Flow; a reward comes after the model")
     return flow, describe(flow, device)
 
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env perl
 # abi.pl INCLUDE BUILD - prints the binary interface of the library, a fact a line: each public structure with its size and the offsets and
 # types of its members, each constant with its value, each function and variable with its type. It compiles the headers in INCLUDE/orw
-# and reads the debugging information. A release records it: scripts/dev/abi.pl include build > tests/install/liborw.so.0.abi
+# and reads the debugging information. A release records it: scripts/dev/abi.pl include build > tests/install/liborw.so.1.abi
 use strict;
 use warnings;
 use File::Temp qw(tempdir);

@@ -4,7 +4,7 @@
 needs pkg-config
 unset ORW_DATA
 shared=no
-[ ! -e "$BUILD/shared/liborw.so.0" ] || shared=yes
+[ ! -e "$BUILD/shared/liborw.so.1" ] || shared=yes
 
 run make -s -C "$ORW_ROOT" install-built BUILD="$BUILD" PREFIX=/opt/orw DESTDIR="$PWD/a stage" SHARED=$shared
 is "$status" 0 "make install: $(tail -n 1 tap.err)"
@@ -111,7 +111,7 @@ else
     skip "gnuplot is not installed"
 fi
 if [ $shared = yes ]; then
-    like "$(ldd ./toy)" "liborw.so.0 => $orw/lib" "with the shared library"
+    like "$(ldd ./toy)" "liborw.so.1 => $orw/lib" "with the shared library"
 else
     skip "the shared library is not built: make shared BUILD=$BUILD"
 fi

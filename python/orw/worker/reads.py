@@ -82,8 +82,8 @@ class Reads:
                 (self.read if self.is_older(path) else self.write)(path)
 
     def is_older(self, path: str) -> bool:
-        """Whether this is a file that has not been written since the reward began."""
-        return os.path.isfile(path) and os.stat(path).st_mtime_ns not in range(self.began, time.time_ns() + 1)
+        """Whether this is a file that has not been written or renamed since the reward began."""
+        return os.path.isfile(path) and os.stat(path).st_ctime_ns not in range(self.began, time.time_ns() + 1)
 
     def is_own(self, real: str) -> bool:
         near = max((os.path.commonpath([real, folder]) for folder in (self.start, self.folder)), key=len).rstrip("/")

@@ -150,8 +150,7 @@ typedef struct reading {
 } reading;
 
 static char *cell_of(const reading *self, const orw_rows *row, int k) {
-    static char none[] = "";
-    return self->place[k] >= 0 && self->place[k] < row->count ? row->cells[self->place[k]] : none;
+    return self->place[k] >= 0 && self->place[k] < row->count ? row->cells[self->place[k]] : (char *)"";
 }
 
 /* A row that is ours but for its first word gets that word back. */
