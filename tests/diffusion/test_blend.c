@@ -161,6 +161,39 @@ static void check_colour(orw_tape *tape) {
     ok(fabs(kept - 1) < 0.1, "it keeps a gain in colour (%.3f of it)", kept);
 }
 
+/* Of two fields' predicted images at the first step of DDIM. */
+static double image_distance(orw_tape *tape, orw_field one, orw_field other) {
+    static float at[LARGE], v[LARGE], w[LARGE];
+    const float time = 0.008f;
+    orw_stream stream = orw_stream_open(3, ORW_PURPOSE_TEST, 0, 0);
+    double sum = 0;
+    orw_stream_normals(&stream, at, LARGE);
+    if (!run(one.network, tape, one.values, 1, at, &time, NULL, v) ||
+        !run(other.network, tape, other.values, 1, at, &time, NULL, w))
+        abort();
+    for (int k = 0; k < LARGE; k++) sum += pow(v[k] - w[k], 2);
+    return sqrt(sum / LARGE);
+}
+
+/* Errors of single pixels near noise hardly move a sample of the ODE, but a scheduler clips them. */
+static void check_image(orw_tape *tape) {
+    static const float grey[LARGE];
+    ORW_LOCAL(orw_network_destroy) orw_network *network = build(tiny, "height=32 width=32");
+    ORW_LOCAL(orw_network_destroy) orw_network *blended = NULL;
+    ORW_LOCAL(orw_network_destroy) orw_network *plain = NULL;
+    ORW_LOCAL(orw_free) float *base = random_values(network, 1, 0.2f), *tuned = random_values(network, 1, 0.2f);
+    ORW_LOCAL(orw_free) float *values = NULL;
+    const orw_parameter *last = orw_network_parameter(network, orw_network_find(network, "conv_out.weight"));
+    for (size_t i = 0; i < last->count; i++) tuned[last->offset + i] += 0.01f * x[i % (B * D)];
+    if (orw_network_blend(network, base, 0.07, &blended) != ORW_OK ||
+        orw_network_unblend(blended, tuned, &(orw_blend_samples){1, grey, NULL}, &plain, &values) != ORW_OK)
+        abort();
+    const orw_field wanted = {blended, tuned};
+    const double left = image_distance(tape, wanted, (orw_field){plain, values}) /
+                        image_distance(tape, wanted, (orw_field){network, tuned});
+    ok(left < 0.2, "and the predicted image near noise (error %.3f)", left);
+}
+
 int main(void) {
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     ORW_LOCAL(orw_network_destroy) orw_network *plain = build(tiny, "num_classes=3 text_width=2 text_encoder=e");
@@ -181,5 +214,6 @@ int main(void) {
     check_texts(tape, (orw_field[]){blended, tuned, reference});
     check_unblend(tape, reference);
     check_colour(tape);
+    check_image(tape);
     return done_testing();
 }

@@ -13,8 +13,10 @@
 #include "orw/private/blend.h"
 #include "unet2d.h"
 
-enum { POINTS = 96, BATCH = 4, CHUNK = 1024 /* pixels */ };
-static const double earliest = 0.005, latest = 0.97, ridge = 1e-3;
+enum { POINTS = 192, BATCH = 4, CHUNK = 1024 /* pixels */, GRID = 4, DRIFTS = 1 + GRID * GRID };
+static const double earliest = 0.005, latest = 0.97, ridge = 1e-5;
+/* Of the predicted image's errors in a pixel and in its mean, and of errors that last; chosen on ddpm-cifar10. */
+static const double pixel_weight = 0.3, mean_weight = 0.7, drift_weight = 1;
 
 /* A row has the 3 x 3 inputs of a pixel in the order of the layer's weights, a 1 for its bias, and the targets. */
 typedef struct regression {
@@ -24,7 +26,8 @@ typedef struct regression {
     float *change;         /* [BATCH, height, width, targets]: what the blend does to the layer's output */
     float *rows, *product; /* [CHUNK, columns], [columns, columns] */
     float *row;            /* [columns] */
-    double *gram;          /* [columns, columns], summed over the points */
+    float *drift; /* [DRIFTS, columns]: sums over the points, of the mean row and of each block's excess over it */
+    double *gram; /* [columns, columns], summed over the points */
 } regression;
 
 static void clear_regression(regression *self) {
@@ -33,6 +36,7 @@ static void clear_regression(regression *self) {
     free(self->rows);
     free(self->product);
     free(self->row);
+    free(self->drift);
     free(self->gram);
 }
 
@@ -52,8 +56,10 @@ static orw_status open_regression(const orw_network *network, regression *self) 
                          .rows = calloc(CHUNK * columns, sizeof(float)),
                          .product = calloc(columns * columns, sizeof(float)),
                          .row = calloc(columns, sizeof(float)),
+                         .drift = calloc(DRIFTS * columns, sizeof(float)),
                          .gram = calloc(columns * columns, sizeof(double))};
-    if (self->features && self->change && self->rows && self->product && self->row && self->gram) return ORW_OK;
+    if (self->features && self->change && self->rows && self->product && self->row && self->drift && self->gram)
+        return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "no memory for a regression on %d inputs", self->unknowns);
 }
 
@@ -88,17 +94,21 @@ static void fill_block(const regression *self, int point, int top, int left, int
         }
 }
 
+static void add_squares(regression *self, const float *rows, int count, double weight) {
+    const int n = self->columns;
+    orw_gemm(true, false, n, n, count, (float)weight, rows, n, rows, n, 0, self->product, n);
+    for (size_t k = 0; k < (size_t)n * (size_t)n; k++) self->gram[k] += self->product[k];
+}
+
 /* Adds `weight` times the mean over the point's blocks of their squared mean errors. */
 static void add_blocks(regression *self, int point, int side, double weight) {
     const int across = (self->width + side - 1) / side, blocks = across * ((self->height + side - 1) / side);
-    const int n = self->columns;
     for (int first = 0; first < blocks; first += CHUNK) {
         const int count = blocks - first < CHUNK ? blocks - first : CHUNK;
         float *row = self->rows;
-        for (int i = first; i < first + count; i++, row += n)
+        for (int i = first; i < first + count; i++, row += self->columns)
             fill_block(self, point, i / across * side, i % across * side, side, row);
-        orw_gemm(true, false, n, n, count, (float)(weight / blocks), self->rows, n, self->rows, n, 0, self->product, n);
-        for (size_t k = 0; k < (size_t)n * (size_t)n; k++) self->gram[k] += self->product[k];
+        add_squares(self, self->rows, count, weight / blocks);
     }
 }
 
@@ -110,13 +120,32 @@ static double sensitivity(int side, double t) {
 }
 
 /* An error counts by what it does to the sample: the mean of a large block far more than a pixel, above all near noise.
- */
-static void add_point(regression *self, int point, double t) {
+ * It also counts in the predicted image, where it is `to_image` times as large. Near noise it takes that image out of
+ * its range, and what DDIM clips off there it takes out of x, against the colour that was learnt. */
+static void add_point(regression *self, int point, double t, double to_image) {
+    const double longest = fmax(self->height, self->width);
     double finer = 0;
-    for (int side = 1; side < 2 * fmax(self->height, self->width); side *= 2) {
-        add_blocks(self, point, side, sensitivity(side, t) - finer);
+    for (int side = 1; side < 2 * longest; side *= 2) {
+        const double of_image = (side == 1 ? pixel_weight : 0) + (side >= longest ? mean_weight : 0);
+        add_blocks(self, point, side, sensitivity(side, t) - finer + of_image * to_image * to_image);
         finer = sensitivity(side, t);
     }
+}
+
+/* The fit would pay for a good image near noise with errors of one sign at later times. Those add up along a path, so
+ * their sum counts as well: that of the colour, and that of the layout on a coarse grid. */
+static void add_drift(regression *self, int point, double t) {
+    const int longest = (int)fmax(self->height, self->width), side = (longest + GRID - 1) / GRID, n = self->columns;
+    const float of_colour = (float)sqrt(sensitivity(longest, t)),
+                of_block = (float)sqrt(sensitivity(2 * side, t)) / GRID;
+    float *mean = self->rows, *block = mean + n, *drift = self->drift;
+    fill_block(self, point, 0, 0, longest, mean);
+    for (int c = 0; c < n; c++) *drift++ += of_colour * mean[c];
+    for (int top = 0; top < self->height; top += side)
+        for (int left = 0; left < self->width; left += side) {
+            fill_block(self, point, top, left, side, block);
+            for (int c = 0; c < n; c++) *drift++ += of_block * (block[c] - mean[c]);
+        }
 }
 
 /* Evenly in log t, since an error of predicted noise moves a sample by its integral over log t. */
@@ -151,7 +180,8 @@ static orw_status add_batch(const orw_network *network, float *values, const orw
         const float t = time_of_point(schedule, first + i), gain = orw_schedule_at(schedule, t).gain;
         for (size_t k = (size_t)i * D; k < (size_t)(i + 1) * D; k++)
             self->change[k] = (blended->data[k] - self->change[k]) / gain;
-        add_point(self, i, t);
+        add_point(self, i, t, (1 - t) * gain);
+        add_drift(self, i, t);
     }
     return ORW_OK;
 }
@@ -186,6 +216,7 @@ static orw_status correct(const orw_network *blended, float *values, const orw_b
     ORW_CALL(orw_tape_create(&tape));
     for (int first = 0; first < POINTS; first += BATCH)
         ORW_CALL(add_batch(blended, values, samples, first, tape, &self));
+    add_squares(&self, self.drift, DRIFTS, drift_weight);
     return change_layer(&self, last->shape[0], plain_values + last[0].offset, plain_values + last[1].offset);
 }
 
