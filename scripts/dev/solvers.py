@@ -36,7 +36,7 @@ def draw(options: argparse.Namespace, solver: str) -> Samples:
     kind, _, steps = solver.partition(":")
     with tempfile.TemporaryDirectory() as folder:
         path = f"{folder}/samples.npy"
-        orw("sample", options.model, path, "--solver", kind, "--steps", steps, "--count", options.count, "--seed", options.seed)
+        orw("sample", options.model, path, "--solver", kind, "--steps", steps, "--count", options.count, "--seed", options.seed, "--clip", "0")
         scores = orw("score", "--reward", "jpeg_size", "--dataset", f"npy:{path}")
         return Samples(np.load(path) / 127.5 - 1, -np.loadtxt(scores.splitlines(), usecols=1))
 
