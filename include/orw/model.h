@@ -92,7 +92,7 @@ orw_status orw_network_create(const orw_dictionary *description, orw_network **n
  * - dual_encoder, preference: the detector's but outputs, and vocabulary* tokens (8) text_width (32)
  * - classifier: in_channels* height* width* classes (10) channels (16,32,64: one per stage) depth (2: convolutions
  *   per stage) pool (stride|average: how stages halve) groups (8)
- * - mlp: dimension* hidden (64,64) time_features (0: t itself) time_embed_max_period (0.05)
+ * - mlp: dimension* hidden (64,64) time_features (0: t itself) time_embed_max_period (0.05) sample_shape (dimension)
  *
  * An unknown key is refused, since it may be a misspelt setting. Exceptions are notes (format, name, license, ss_*,
  * keys with a dot, long texts), any metadata beside a config.json, and in that file what EMAModel notes and options

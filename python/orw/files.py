@@ -67,6 +67,7 @@ def samples_file(path: str | os.PathLike[str]) -> Path:
 def samples(path: str | os.PathLike[str]) -> dict[str, NDArray[Any]]:
     """The arrays of a samples file by name, a row per sample. A run's folder stands for its final samples.
 
+    Pictures are "images". Points, sequences and fields are "arrays", in the flow's shape and units.
     Samples of a table are "rows", in its units; "columns" has their names. Where classes have names, "class_name" has each sample's.
     Samples without a finite reward are left out with a warning, since the file has zeros in their place.
     """
@@ -86,7 +87,7 @@ def designs(path: str | os.PathLike[str]) -> pd.DataFrame:
     """The samples of a table with its column names, categories as text, and then their class and scores."""
     with open_sealed(samples_file(path), "samples") as file:
         if "rows" not in file:
-            raise ResultsError(f"{path}: holds images, expected rows of a table")
+            raise ResultsError(f"{path}: holds {'arrays' if 'arrays' in file else 'images'}, expected rows of a table")
         columns = json.loads(text(file["rows"].attrs["columns"]))
     arrays = samples(path)
     frame = as_frame(arrays["rows"], columns)

@@ -32,7 +32,7 @@ static const char usage[] =
     "  --images OUT        images of a samples file or of a data set (orw grid --help has their names) as OUT:\n"
     "                      NAME.npy for NumPy; NAME/, PNG files with labels.tsv and captions.tsv; NAME.h5, samples\n"
     "    --set KEY=VALUE   ... brought to data.size=N, data.colour=grey|rgb\n"
-    "  --rows OUT          rows of a samples file with their rewards, or of a table as it is read, as OUT:\n"
+    "  --rows OUT          rows or arrays of a samples file with their rewards, or a table as it is read, as OUT:\n"
     "                      NAME.csv, NAME.tsv, NAME.npy, or - to print them\n"
     "    --set KEY=VALUE   ... read by data.drop, data.columns, data.class, data.header, data.decimal\n"
     "    --decimal-comma   ... with decimal commas, and in NAME.csv with semicolons\n";

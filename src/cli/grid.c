@@ -8,22 +8,26 @@
 
 #include "images.h"
 #include "orw/local.h"
+#include "orw/private/dataset.h"
+#include "orw/private/space.h"
 
 static const char usage[] =
     "usage: orw grid FILE|NAME OUT.png [--count N] [--columns C] [--scale S] [--first I] [--set KEY=VALUE]...\n"
     "Contact sheet of a samples file or of a data set, as PNG; says how many images there are, how large, and their\n"
     "mean. Captions are listed on stdout: index, caption and, of scenes, what is to be seen, separated by tabs.\n"
+    "Arrays are plotted: points as a scatter plot, sequences as curves, and fields as images scaled to their range.\n"
     "(orw grid --dataset NAME OUT.png means the same.)\n"
     "\n"
     "  NAME             mnist:train, mnist:test, fashion:train, fashion:test, cifar10:train, cifar10:test,\n"
     "                   cifar10:FILE.bin, drawn:train, drawn:test, sprites:SEED:COUNT, scenes:SEED:COUNT,\n"
     "                   folder:DIR, npy:IMAGES[,LABELS], hdf5:FILE:/SET[,/LABELS], idx:IMAGES[,LABELS]\n"
-    "  --count N        images (default 64, or what there is)\n"
+    "  --count N        images (default 64, or what there is; 25 curves or fields; all points)\n"
     "  --columns C      images per row (default: about as many as rows)\n"
     "  --scale S        pixels per pixel (default 2)\n"
     "  --first I        number of the first image (default 0)\n"
     "  --below FILE     the same images of another samples file in the next rows, to compare runs; may be repeated.\n"
     "                   Each gets one row, unless --columns says otherwise\n"
+    "  --axes FILE      of arrays: the axes also span this samples file, as they do those below; may be repeated\n"
     "  --set KEY=VALUE  data.size=32, data.colour=grey; of sprites and scenes scenes.objects=3, ...; --keys lists "
     "them\n"
     "  --keys           these keys, with defaults and meaning\n";
@@ -32,7 +36,7 @@ static const orw_option *const tables[] = {orw_dataset_keys, orw_sprite_options,
 
 typedef struct sheet {
     int count, columns, scale, first;
-    const orw_cli_texts *below;
+    const orw_cli_texts *below, *axes;
 } sheet;
 
 /* pixels[count, height, width, channels] of `top`'s shape, from a samples file. */
@@ -109,10 +113,51 @@ static orw_status draw_scenes(const char *name, const char *to, sheet s, const o
     return status;
 }
 
+typedef struct array_files {
+    int count;
+    orw_sheet *sheets[1 + 2 * ORW_CLI_MOST_TEXTS];
+} array_files;
+
+static void close_arrays(array_files *files) {
+    while (files->count) orw_samples_free_rows(&files->sheets[--files->count]);
+}
+
+static orw_status add_arrays(array_files *files, const char *option, const char *name, int least) {
+    orw_sheet **added = &files->sheets[files->count++];
+    ORW_CALL(orw_samples_read_rows(name, added));
+    if (*added && strcmp((*added)->columns->text, files->sheets[0]->columns->text) == 0 && (*added)->count >= least)
+        return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: found %s, expected a samples file with %d or more arrays of the same shape",
+                     option, name, least);
+}
+
+/* `files` has the sheet of `from`. */
+static orw_status draw_arrays(const char *from, const char *to, sheet s, array_files *files) {
+    ORW_LOCAL(orw_samples_free) orw_samples plots = {0};
+    const int left = files->sheets[0]->count - s.first, drawn = 1 + s.below->count;
+    if (left < 1)
+        return orw_error(ORW_ERR_INPUT, "--first: %d, but %s has %d arrays", s.first, from, files->sheets[0]->count);
+    orw_plot_layout layout = {
+        .first = s.first, .count = s.count < left ? s.count : left, .columns = s.columns, .scale = s.scale};
+    if (s.below->count && !s.columns) layout.columns = layout.count;
+    for (int i = 0; i < s.below->count; i++)
+        ORW_CALL(add_arrays(files, "--below", s.below->texts[i], s.first + (layout.count ? layout.count : 1)));
+    for (int i = 0; i < s.axes->count; i++) ORW_CALL(add_arrays(files, "--axes", s.axes->texts[i], 1));
+    ORW_CALL(
+        orw_blame(to, orw_plot_arrays((const orw_sheet *const *)files->sheets, files->count, drawn, layout, &plots)));
+    return orw_grid_write(to, drawn, plots.height, plots.width, plots.channels, plots.pixels, 1, 1);
+}
+
 static orw_status draw_any(const char *from, const char *to, sheet s, const orw_config *config, bool is_dataset) {
     orw_dataset *images = NULL;
     orw_dataset_options options;
-    if ((is_dataset || orw_cli_is_dataset(from)) && orw_cli_is_made_here(from)) return draw_scenes(from, to, s, config);
+    ORW_LOCAL(close_arrays) array_files files = {.count = 1};
+    is_dataset |= orw_cli_is_dataset(from);
+    if (!is_dataset) ORW_CALL(orw_samples_read_rows(from, files.sheets));
+    if (files.sheets[0] && orw_columns_shape(files.sheets[0]->columns)) return draw_arrays(from, to, s, &files);
+    if (s.axes->count) return orw_error(ORW_ERR_INPUT, "--axes: found with %s, expected it with arrays", from);
+    if (!s.count) s.count = 64;
+    if (is_dataset && orw_cli_is_made_here(from)) return draw_scenes(from, to, s, config);
     orw_dataset_configure(config, &options);
     ORW_CALL(orw_cli_images_read(from, is_dataset, &options, &images));
     orw_status status = draw_images(from, to, s, images);
@@ -141,19 +186,16 @@ static orw_status print_keys(void) {
 }
 
 int orw_cli_grid(int argc, char **argv) {
-    orw_cli_texts settings = {.count = 0}, below = {.count = 0};
-    sheet s = {.count = 64, .scale = 2, .below = &below};
+    orw_cli_texts settings = {.count = 0}, below = {.count = 0}, axes = {.count = 0};
+    sheet s = {.scale = 2, .below = &below, .axes = &axes};
     const char *dataset = NULL;
     bool keys = false;
-    const orw_cli_option options[] = {{"--count", ORW_CLI_INT, &s.count, 1, 1 << 20},
-                                      {"--columns", ORW_CLI_INT, &s.columns, 1, 1 << 16},
-                                      {"--scale", ORW_CLI_INT, &s.scale, 1, 64},
-                                      {"--first", ORW_CLI_INT, &s.first, 0, INT_MAX},
-                                      {"--dataset", ORW_CLI_TEXT, &dataset, 0, 0},
-                                      {"--set", ORW_CLI_TEXTS, &settings, 0, 0},
-                                      {"--keys", ORW_CLI_SWITCH, &keys, 0, 0},
-                                      {"--below", ORW_CLI_TEXTS, &below, 0, 0},
-                                      {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    const orw_cli_option options[] = {
+        {"--count", ORW_CLI_INT, &s.count, 1, 1 << 20}, {"--columns", ORW_CLI_INT, &s.columns, 1, 1 << 16},
+        {"--scale", ORW_CLI_INT, &s.scale, 1, 64},      {"--first", ORW_CLI_INT, &s.first, 0, INT_MAX},
+        {"--dataset", ORW_CLI_TEXT, &dataset, 0, 0},    {"--set", ORW_CLI_TEXTS, &settings, 0, 0},
+        {"--keys", ORW_CLI_SWITCH, &keys, 0, 0},        {"--below", ORW_CLI_TEXTS, &below, 0, 0},
+        {"--axes", ORW_CLI_TEXTS, &axes, 0, 0},         {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands operands;
     char place[ORW_OUTPUT];
     if (orw_cli_help(argc, argv, usage)) return 0;
@@ -167,8 +209,9 @@ int orw_cli_grid(int argc, char **argv) {
     else if (keys)
         status = print_keys();
     if (status == ORW_OK && !keys) status = orw_cli_images_beside(operands.words[wanted - 1], from, place);
-    for (int i = 0; i < below.count && status == ORW_OK && !keys; i++)
-        status = orw_cli_images_beside(operands.words[wanted - 1], below.texts[i], place);
+    for (int i = 0; i < below.count + axes.count && status == ORW_OK && !keys; i++)
+        status = orw_cli_images_beside(operands.words[wanted - 1],
+                                       i < below.count ? below.texts[i] : axes.texts[i - below.count], place);
     if (status == ORW_OK && !keys && !orw_cli_ending_fits(operands.words[wanted - 1], ".png", NULL))
         status = orw_error(ORW_ERR_INPUT, "%s: expected NAME.png", operands.words[wanted - 1]);
     if (status == ORW_OK && !keys) status = draw_configured(from, place, s, &settings, dataset != NULL);

@@ -1,4 +1,4 @@
-/* rows.c - rows of a table out of the commands: a samples file, or a table as it is read. */
+/* rows.c - rows of a table, and arrays, out of the commands: a samples file, or a table as it is read. */
 #include "rows.h"
 
 #include <math.h>
@@ -8,6 +8,7 @@
 
 #include "orw/local.h"
 #include "orw/private/columns.h"
+#include "orw/private/dataset.h"
 
 static bool is_array(const char *to) {
     return orw_sheet_takes(to) && strcasecmp(strrchr(to, '.'), ".npy") == 0;
@@ -20,14 +21,8 @@ static orw_status check_output(const char *to, bool decimal_comma) {
     return orw_error(ORW_ERR_INPUT, "--decimal-comma: found with %s, expected NAME.csv or NAME.tsv", to);
 }
 
-static const double *list_named(const orw_sheet *sheet, const char *name) {
-    for (int e = 0; e < sheet->extras; e++)
-        if (strcmp(sheet->extra_names[e], name) == 0) return sheet->extra[e];
-    return NULL;
-}
-
 static orw_status write_rows(const char *to, const orw_sheet *sheet, bool decimal_comma) {
-    const double *unscored = is_array(to) ? list_named(sheet, "unscored") : NULL;
+    const double *unscored = is_array(to) ? orw_sheet_extra(sheet, "unscored") : NULL;
     int count = 0;
     for (int i = 0; unscored && i < sheet->count; i++) count += unscored[i] != 0;
     if (count) orw_warn("%s: %d of its rows got no score; NAME.csv marks them as unscored", to, count);
@@ -68,11 +63,11 @@ static const void *copy_scored(const void *from, int count, size_t bytes, const 
 
 /* A samples file has zeros in place of a design whose reward is not finite. */
 static orw_status put_scored(const char *from, const char *place, const orw_sheet *all, bool decimal_comma) {
-    const double *reward = list_named(all, "reward");
+    const double *reward = orw_sheet_extra(all, "reward");
     orw_sheet kept = *all;
     for (int i = 0; reward && i < all->count; i++) kept.count -= !isfinite(reward[i]);
     if (kept.count == all->count) return put(place, all, decimal_comma);
-    const size_t D = (size_t)all->columns->count, extras = (size_t)all->extras;
+    const size_t D = orw_columns_width(all->columns), extras = (size_t)all->extras;
     ORW_LOCAL(orw_free) void *numbers = calloc((size_t)all->count, extras * sizeof(double) + (D + 1) * sizeof(float));
     ORW_LOCAL(orw_free) const double **lists = calloc(extras, sizeof *lists);
     if (!numbers || !lists) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its rows", from);

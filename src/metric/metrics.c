@@ -117,7 +117,7 @@ orw_status orw_metrics_take_rows(const orw_config *config) {
         if (asked[i] && entries[i] != &orw_metric_sliced && entries[i] != &orw_metric_difference)
             return orw_error(
                 ORW_ERR_INPUT,
-                "%s: %s measures images, but the samples are rows of a table; expected sliced or difference",
+                "%s: %s measures images, but the samples are rows of a table or arrays; expected sliced or difference",
                 i == first_of(config) ? "experiment.metric" : "evaluate.metrics", entries[i]->name);
     return ORW_OK;
 }

@@ -4,6 +4,8 @@
 
 #include <stdlib.h>
 
+#include "orw/private/dataset.h"
+
 #define LAYERS 16
 
 typedef struct mlp {
@@ -13,13 +15,28 @@ typedef struct mlp {
     int first;
 } mlp;
 
-static const char *const keys[] = {"dimension", "hidden", "time_features", "time_embed_max_period", NULL};
+static const char *const keys[] = {"dimension",    "hidden", "time_features", "time_embed_max_period",
+                                   "sample_shape", NULL};
+
+/* Rewards and files get the vector in this shape. */
+static orw_status describe_shape(orw_network *network, const orw_dictionary *given) {
+    orw_array_shape shape;
+    double values = 1;
+    if (!orw_dictionary_get(given, "sample_shape")) return ORW_OK;
+    ORW_CALL(
+        orw_describe_ints(network, given, "sample_shape", "", 1, 1 << 20, ORW_ARRAY_RANK, shape.size, &shape.rank));
+    for (int d = 0; d < shape.rank; d++) values *= shape.size[d];
+    if (shape.rank && values == network->channels) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "sample_shape: %s found, expected sizes whose product is the dimension, %d",
+                     orw_dictionary_get(given, "sample_shape"), network->channels);
+}
 
 static orw_status build(orw_network *network, const orw_dictionary *given) {
     mlp *m = network->plan = calloc(1, sizeof *m);
     if (!m) return orw_error(ORW_ERR_SYSTEM, "no memory for an MLP");
     double period;
     ORW_CALL(orw_describe_int(network, given, "dimension", 0, 1, 1 << 20, &network->channels));
+    ORW_CALL(describe_shape(network, given));
     ORW_CALL(orw_describe_ints(network, given, "hidden", "64,64", 1, 1 << 16, LAYERS, m->widths, &m->layers));
     ORW_CALL(orw_describe_int(network, given, "time_features", 0, 0, 1 << 12, &m->features));
     /* t runs over [0,1] only: frequencies 1 .. 1/max_period, so a period below one. */

@@ -190,10 +190,11 @@ orw_status orw_rewards_take_rows(const char *key, const char *text, bool list) {
     ORW_CALL(orw_reward_cut(key, text, list, terms, &count));
     for (int i = 0; (kind = orw_reward_kind(i)); i++)
         if (!kind->argument && is_asked_for(kind->name, terms, count))
-            return orw_error(ORW_ERR_INPUT,
-                             "%s: %s scores images, but the samples are rows of a table; expected a reward of your "
-                             "own, such as python:FILE.py",
-                             key, kind->name);
+            return orw_error(
+                ORW_ERR_INPUT,
+                "%s: %s scores images, but the samples are rows of a table or arrays; expected a reward of your "
+                "own, such as python:FILE.py",
+                key, kind->name);
     return ORW_OK;
 }
 

@@ -1,4 +1,4 @@
-/* pixels.c - samples that are the flow's own vectors: images in [-1, 1], or points, which have no range. */
+/* pixels.c - samples that are the flow's own vectors: images in [-1, 1]. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -81,26 +81,18 @@ orw_status orw_pixels_show(const orw_space *space, const orw_space_output *outpu
     return orw_npy_write(output->path, images->count, shape.height, shape.width, shape.channels, images->pixels);
 }
 
-static orw_status describe_flow(const orw_space *space, const orw_config *config, orw_dictionary *description) {
+orw_status orw_pixels_describe_flow(const orw_space *space, const orw_config *config, orw_dictionary *description) {
     const orw_shape shape = orw_pixels_shape(space);
     return orw_model_describe(config, shape.height, shape.width, shape.channels, description);
 }
 
-static bool matches_points(const orw_space *space) {
-    const orw_shape shape = orw_pixels_shape(space);
-    return shape.height == 1 && shape.width == 1;
-}
-
 static bool matches_pixels(const orw_space *space) {
-    return !matches_points(space);
+    return !orw_space_arrays.matches(space);
 }
 
 const orw_space_kind orw_space_pixels = {.name = "pixels",
                                          .bounded = true,
                                          .matches = matches_pixels,
-                                         .describe_flow = describe_flow,
+                                         .describe_flow = orw_pixels_describe_flow,
                                          .quantise = orw_pixels_quantise,
                                          ORW_STORED_AS_IMAGES};
-
-const orw_space_kind orw_space_points = {
-    .name = "points", .matches = matches_points, .describe_flow = describe_flow, ORW_STORED_AS_IMAGES};

@@ -8,6 +8,7 @@
 #include "kinds.h"
 #include "orw/local.h"
 #include "orw/private/columns.h"
+#include "orw/private/dataset.h"
 #include "orw/reward.h"
 
 static const orw_columns *columns_of(const orw_space *space) {
@@ -102,7 +103,7 @@ static orw_status read_rows(const orw_space *space, const char *path, float **me
     ORW_CALL(orw_samples_read_rows(path, &sheet));
     if (!sheet || strcmp(sheet->columns->text, columns->text) != 0)
         return orw_error(ORW_ERR_INPUT, "%s: samples of other columns than the base model's", path);
-    const double *reward = sheet->extras && strcmp(sheet->extra_names[0], "reward") == 0 ? sheet->extra[0] : NULL;
+    const double *reward = orw_sheet_extra(sheet, "reward");
     float *x = *measured = malloc((size_t)sheet->count * D * sizeof *x);
     if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d rows", sheet->count);
     *count = 0;
@@ -117,23 +118,26 @@ static bool is_array(const char *path) {
     return ending && strcasecmp(ending, ".npy") == 0;
 }
 
-static orw_status check_output(const orw_space *space, const orw_space_output *output, bool *shown) {
+orw_status orw_rows_check_output(const orw_space *space, const orw_space_output *output, bool *shown) {
     const char *path = output->path;
-    (void)space;
     *shown = orw_sheet_takes(path);
     if (!*basename(path))
-        return orw_error(ORW_ERR_INPUT, "%s: expected NAME.csv, NAME.tsv, NAME.h5 or NAME.npy for rows of a table",
-                         path);
+        return orw_error(ORW_ERR_INPUT, "%s: expected NAME.csv, NAME.tsv, NAME.h5 or NAME.npy for %s", path,
+                         space->kind->name);
     if (!output->decimal_comma || (*shown && !is_array(path))) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "--decimal-comma: found with %s, expected NAME.csv or NAME.tsv", path);
 }
 
-static orw_status show(const orw_space *space, const orw_space_output *output) {
+orw_status orw_rows_show(const orw_columns *columns, const orw_space_output *output) {
     const orw_sheet sheet = {
-        .columns = columns_of(space), .count = output->count, .rows = output->samples, .classes = output->classes};
+        .columns = columns, .count = output->count, .rows = output->samples, .classes = output->classes};
     if (is_array(output->path) && sheet.classes)
         orw_warn("%s: classes are not written; NAME.csv has them", output->path);
     return orw_sheet_write(&sheet, output->path, output->decimal_comma);
+}
+
+static orw_status show(const orw_space *space, const orw_space_output *output) {
+    return orw_rows_show(columns_of(space), output);
 }
 
 const orw_space_kind orw_space_rows = {.name = "rows of a table",
@@ -157,5 +161,5 @@ const orw_space_kind orw_space_rows = {.name = "rows of a table",
                                        .metrics = metrics,
                                        .write = write_rows,
                                        .read = read_rows,
-                                       .check_output = check_output,
+                                       .check_output = orw_rows_check_output,
                                        .show = show};

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "kinds.h"
+#include "orw/local.h"
 #include "orw/reward.h"
 
 #define ENTRY(name) &orw_space_##name,
@@ -30,7 +31,9 @@ orw_status orw_space_check_source(const orw_config *config, const char *name) {
 }
 
 orw_status orw_space_prepare_rewards(const orw_space *space, const orw_config *config) {
-    const orw_columns *columns = space->kind->columns ? space->kind->columns(space) : NULL;
+    ORW_LOCAL(orw_columns_destroy) orw_columns *of_array = NULL;
+    if (space->kind->arrays) ORW_CALL(orw_arrays_columns(space, &of_array));
+    const orw_columns *columns = space->kind->columns ? space->kind->columns(space) : of_array;
     orw_context *context = orw_context_of(config);
     orw_space_release_rewards(config);
     if (context && space->kind->trial) context->trial = space->kind->trial(space);

@@ -1,4 +1,4 @@
-/* samples.c - one round's images or rows, rewards and weights, written by all ranks into one file through MPI-IO. */
+/* samples.c - one round's images, rows or arrays with their rewards, written by all ranks through MPI-IO. */
 #include "h5.h"
 
 #include <stdlib.h>
@@ -6,6 +6,7 @@
 
 #include "orw/data.h"
 #include "orw/local.h"
+#include "orw/private/dataset.h"
 #include "orw/private/redact.h"
 #include "orw/textfile.h"
 
@@ -23,7 +24,7 @@ static orw_status write_rows(hid_t file, const char *name, hid_t stored, hid_t m
     if (orw_h5_compares(file))
         return orw_comm_agree(mine->comm,
                               orw_h5_compare_rows(file, name, memory, rank, shape, mine->first, mine->count, data));
-    hsize_t start[4] = {mine->first}, part[4];
+    hsize_t start[ORW_H5_RANK] = {mine->first}, part[ORW_H5_RANK];
     memcpy(part, shape, (size_t)rank * sizeof *shape);
     part[0] = mine->count;
     hid_t space = H5Screate_simple(rank, shape, NULL), local = H5Screate_simple(rank, part, NULL),
@@ -53,6 +54,7 @@ static orw_status write_rows(hid_t file, const char *name, hid_t stored, hid_t m
 /* What stands in a file, for who reads it without this program. */
 static const orw_column described[] = {{"images", "0 to 255", "the samples, as they are stored and shown"},
                                        {"rows", "", "the samples, in the units of the table"},
+                                       {"arrays", "", "the samples, in the shape and the units of the flow"},
                                        {"index", "", "place in the global batch"},
                                        {"reward", "", "what the reward gave the sample"},
                                        {"weight", "", "w of the sample in its round"},
@@ -107,7 +109,8 @@ static orw_status convert(const rows *mine, size_t pixels, const float *x, colum
 
 typedef struct content {
     rows mine;
-    hsize_t shape[4];
+    int rank;
+    hsize_t shape[ORW_H5_RANK];
     columns local;
     const orw_samples_list *lists;
     orw_dictionary *texts;
@@ -118,10 +121,12 @@ typedef struct content {
 static orw_status write_content(hid_t file, const void *context) {
     const content *c = context;
     const rows *mine = &c->mine;
+    const bool are_arrays = c->table && orw_columns_shape(c->table);
+    const char *name = are_arrays ? "arrays" : c->table ? "rows" : "images";
     ORW_CALL(write_texts(mine->comm, file, c->texts));
-    ORW_CALL(c->table ? write_rows(file, "rows", H5T_IEEE_F32LE, H5T_NATIVE_FLOAT, 2, c->shape, mine, c->x)
-                      : write_rows(file, "images", H5T_STD_U8LE, H5T_NATIVE_UINT8, 4, c->shape, mine, c->local.pixels));
-    ORW_CALL(describe(mine->comm, file, c->table ? "rows" : "images", c->table));
+    ORW_CALL(c->table ? write_rows(file, name, H5T_IEEE_F32LE, H5T_NATIVE_FLOAT, c->rank, c->shape, mine, c->x)
+                      : write_rows(file, name, H5T_STD_U8LE, H5T_NATIVE_UINT8, 4, c->shape, mine, c->local.pixels));
+    ORW_CALL(describe(mine->comm, file, name, are_arrays ? NULL : c->table));
     ORW_CALL(write_rows(file, "index", H5T_STD_I64LE, H5T_NATIVE_INT64, 1, c->shape, mine, c->local.index));
     ORW_CALL(describe(mine->comm, file, "index", NULL));
     for (const orw_samples_list *list = c->lists; list->name; list++) {
@@ -181,7 +186,10 @@ orw_status orw_samples_write_lists(const orw_comm *comm, const orw_plan *plan, c
 orw_status orw_samples_write_rows(const orw_comm *comm, const orw_plan *plan, const char *path,
                                   const orw_columns *table, const float *x, const orw_samples_list *lists,
                                   const orw_dictionary *about) {
-    const content c = {.shape = {(hsize_t)plan->batch, (hsize_t)table->count}, .lists = lists, .table = table, .x = x};
+    const orw_array_shape row = {1, {table->count}}, *shape = orw_columns_shape(table);
+    if (!shape) shape = &row;
+    content c = {.rank = 1 + shape->rank, .shape = {(hsize_t)plan->batch}, .lists = lists, .table = table, .x = x};
+    for (int d = 0; d < shape->rank; d++) c.shape[1 + d] = (hsize_t)shape->size[d];
     return write_file(comm, plan, path, c, about);
 }
 
@@ -212,8 +220,9 @@ static orw_status read_column(hid_t file, const char *path, const char *name, in
 static orw_status read_samples(hid_t file, const char *path, orw_samples *samples) {
     orw_h5_array array;
     hsize_t total = 1;
-    if (orw_h5_has(file, "rows"))
-        return orw_error(ORW_ERR_INPUT, "%s: holds rows of a table, expected images; orw export --rows reads it", path);
+    if (orw_h5_has(file, "rows") || orw_h5_has(file, "arrays"))
+        return orw_error(ORW_ERR_INPUT, "%s: holds %s, expected images; orw export --rows reads it", path,
+                         orw_h5_has(file, "rows") ? "rows of a table" : "arrays");
     ORW_CALL(orw_h5_inspect(file, path, "images", &array));
     bool good = array.rank == 4 && array.kind == H5T_INTEGER;
     for (int i = 0; i < 4 && good; i++) {
@@ -254,7 +263,7 @@ void orw_samples_free(orw_samples *samples) {
     *samples = (orw_samples){0};
 }
 
-/* ---------------------------------------------------------------- rows of a table ------------------------------- */
+/* ---------------------------------------------------------------- rows and arrays ------------------------------- */
 
 enum { MOST_LISTS = 32 };
 typedef struct stored_rows {
@@ -270,7 +279,7 @@ static orw_status read_lists(hid_t file, const char *path, stored_rows *s) {
     for (int i = 0, members = orw_h5_members(file); i < members; i++) {
         char name[ORW_H5_NAME];
         ORW_CALL(orw_h5_member(file, i, name));
-        if (orw_is_choice("provenance|rows|index|" ORW_SAMPLES_CLASS, name)) continue;
+        if (orw_is_choice("provenance|rows|arrays|index|" ORW_SAMPLES_CLASS, name)) continue;
         if (s->sheet.extras == MOST_LISTS || orw_text_flaw(name))
             return orw_error(ORW_ERR_INPUT, "%s: expected at most %d lists, with plain names", path, MOST_LISTS);
         const int e = s->sheet.extras++;
@@ -280,22 +289,37 @@ static orw_status read_lists(hid_t file, const char *path, stored_rows *s) {
     return read_column(file, path, ORW_SAMPLES_CLASS, s->sheet.count, &s->classes);
 }
 
-static orw_status read_rows(hid_t file, const char *path, stored_rows *s) {
+static orw_status read_columns(hid_t file, const char *path, const orw_h5_array *array, orw_columns **of_rows) {
     ORW_LOCAL(orw_free) char *text = NULL;
-    orw_h5_array array;
-    ORW_CALL(orw_h5_inspect(file, path, "rows", &array));
     const hid_t set = H5Dopen2(file, "rows", H5P_DEFAULT);
     if (set < 0) return orw_h5_error("H5Dopen2");
     const bool named = H5Aexists(set, "columns") > 0 && orw_h5_text(set, "columns", &text) == ORW_OK;
     H5Dclose(set);
-    ORW_CALL(orw_blame(path, orw_columns_parse(named ? text : "", &s->columns)));
-    if (array.rank != 2 || array.kind != H5T_FLOAT || array.shape[0] < 1 || array.shape[0] > 1 << 24 ||
-        array.shape[1] != (hsize_t)s->columns->count)
-        return orw_error(ORW_ERR_INPUT, "%s: /rows is not an array of reals [count, %d]", path, s->columns->count);
+    ORW_CALL(orw_blame(path, orw_columns_parse(named ? text : "", of_rows)));
+    if (array->rank == 2 && !orw_columns_shape(*of_rows) && array->shape[1] == (hsize_t)(*of_rows)->count)
+        return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: /rows is not an array of reals [count, %d]", path, (*of_rows)->count);
+}
+
+static orw_status read_shape(const char *path, const orw_h5_array *array, orw_columns **of_arrays) {
+    char sizes[ORW_H5_RANK * 24] = "";
+    for (int d = 1; d < array->rank; d++)
+        orw_append(sizes, sizeof sizes, "%s%llu", d > 1 ? "," : "", (unsigned long long)array->shape[d]);
+    return orw_blame(path, orw_columns_of_array(sizes, of_arrays));
+}
+
+static orw_status read_rows(hid_t file, const char *path, stored_rows *s) {
+    const bool are_arrays = orw_h5_has(file, "arrays");
+    const char *name = are_arrays ? "arrays" : "rows";
+    orw_h5_array array;
+    ORW_CALL(orw_h5_inspect(file, path, name, &array));
+    ORW_CALL(are_arrays ? read_shape(path, &array, &s->columns) : read_columns(file, path, &array, &s->columns));
+    if (array.kind != H5T_FLOAT || array.shape[0] < 1 || array.shape[0] > 1 << 24)
+        return orw_error(ORW_ERR_INPUT, "%s: /%s is not an array of reals for 1 to %d samples", path, name, 1 << 24);
     s->sheet.count = (int)array.shape[0];
-    s->x = malloc((size_t)(array.shape[0] * array.shape[1]) * sizeof *s->x);
+    s->x = malloc((size_t)array.shape[0] * orw_columns_width(s->columns) * sizeof *s->x);
     if (!s->x) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
-    ORW_CALL(orw_h5_read(file, "rows", H5T_NATIVE_FLOAT, s->x));
+    ORW_CALL(orw_h5_read(file, name, H5T_NATIVE_FLOAT, s->x));
     ORW_CALL(read_lists(file, path, s));
     s->sheet = (orw_sheet){
         s->columns, s->sheet.count, s->x, s->classes, s->sheet.extras, s->names, (const double *const *)s->list};
@@ -306,7 +330,7 @@ orw_status orw_samples_read_rows(const char *path, orw_sheet **sheet) {
     hid_t file;
     *sheet = NULL;
     ORW_CALL(orw_h5_open(path, "samples", &file));
-    if (!orw_h5_has(file, "rows")) return orw_h5_close(file, ORW_OK);
+    if (!orw_h5_has(file, "rows") && !orw_h5_has(file, "arrays")) return orw_h5_close(file, ORW_OK);
     stored_rows *s = calloc(1, sizeof *s);
     *sheet = (orw_sheet *)s;
     const orw_status status =

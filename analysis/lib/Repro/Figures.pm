@@ -12,7 +12,7 @@ use Repro::Measure qw(is_value missing_column shown_run takes_two);
 use Repro::Page qw(page_script panel_script);
 use Repro::Panels qw(panel_of is_kind);
 use Repro::Plot qw(quoted);
-use Repro::Rows qw(has_rows);
+use Repro::Rows qw(has_arrays has_rows);
 use Repro::Runs qw(folder_of select_settings with_neighbours);
 use Repro::Styles qw(assign_styles);
 use Repro::Svg qw(shorten_svg);
@@ -113,9 +113,17 @@ sub gnuplot {
     return 0;
 }
 
+# Options of `orw grid` that give all plots of an experiment's arrays the same axes.
+sub shared_axes {
+    my ($at, $experiment) = @_;
+    my @runs = grep { has_arrays($_) } map { shown_run($_, "$at->{results}/runs") } @{ $experiment->{settings} };
+    my @folders = uniq grep { !m{/} } map { ($_->{about}{'run.reference'} // 'base', $_->{name}) } @runs;
+    return map { ('--axes', $_) } grep { -f } map { "$at->{results}/runs/" . folder_of($_) . '/samples/final.h5' } @folders;
+}
+
 # The final samples of a setting's median seed, or with `base` those of the model that it starts from: the name of their sheet, or nothing.
 sub sheet {
-    my ($at, $setting, $base) = @_;
+    my ($at, $experiment, $setting, $base) = @_;
     my $run = shown_run($setting, "$at->{results}/runs");
     my $folder = $base ? $run->{about}{'run.reference'} // 'base' : $run->{name};
     my $name = $base ? "grid-$folder" : 'grid-' . ($run->{setting} eq 'orw' ? '' : "$run->{setting}-") . "alpha$run->{alpha}";
@@ -125,7 +133,8 @@ sub sheet {
     my $columns = $prompts =~ /\A[1-9][0-9]?\z/ && $prompts > 1 ? $prompts : 8;
     $at->{sheets}{$name} //= do {
         my ($done, $said) = !-f "$samples/final.h5" ? (eval { copy_file("$samples/sheet.png", "$at->{figures}/$name.png"); 1 } // 0, '')
-            : call($at->{orw}, 'grid', "$samples/final.h5", "$at->{figures}/$name.png", '--count', $columns * min($columns, 8), '--columns', $columns, '--scale', 1);
+            : call($at->{orw}, 'grid', "$samples/final.h5", "$at->{figures}/$name.png",
+                has_arrays($run) ? shared_axes($at, $experiment) : ('--count', $columns * min($columns, 8), '--columns', $columns, '--scale', 1));
         unlink "$at->{data}/$name.error";
         not_drawn($at, $name, $said =~ s/\s+\z//r =~ s/.*\n//sr || 'orw grid failed') if !$done && -f "$samples/final.h5";
         $done;
@@ -139,10 +148,10 @@ sub sheets_of {
     my @selectors = map { split ' ', $_->{samples} } @rows;
     my @settings = with_controls($experiment, map { select_settings($experiment, $_) } grep { $_ ne 'base' } @selectors);
     my @labels = figure_labels(@settings);
-    my @bases = (grep { $_ eq 'base' } @selectors) ? uniq map { sheet($at, $_, 1) } @settings : ();
+    my @bases = (grep { $_ eq 'base' } @selectors) ? uniq map { sheet($at, $experiment, $_, 1) } @settings : ();
     @bases = $bases[0] if @bases && !grep { $_ eq '*' } @selectors;
     return ((map { [ $_, 'base model' . (@bases > 1 ? s/\Agrid-base-?/ /r : '') ] } @bases),
-        map { my $label = $labels[$_]; map { [ $_, $label ] } sheet($at, $settings[$_]) } 0 .. $#settings);
+        map { my $label = $labels[$_]; map { [ $_, $label ] } sheet($at, $experiment, $settings[$_]) } 0 .. $#settings);
 }
 
 # The prompts of the sheets' columns, as a sentence; nothing for a model without prompts.

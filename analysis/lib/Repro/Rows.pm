@@ -7,9 +7,10 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(first max min sum);
 use Repro::Table qw(content_of number);
-our @EXPORT_OK = qw(has_rows rows_of text_columns most_moved histograms);
+our @EXPORT_OK = qw(has_arrays has_rows rows_of text_columns most_moved histograms);
 
 sub has_rows { return defined $_[0]{about}{'data.table'} }
+sub has_arrays { return defined $_[0]{about}{sample_shape} }
 
 # Without its quotes, and the apostrophe that keeps a spreadsheet from taking it for a formula.
 sub plain { return $_[0] =~ s/\A"(.*)"\z/$1 =~ s{""}{"}gr/er =~ s/\A'(?=[-=+@])//r }

@@ -7,7 +7,7 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(max min uniq);
 use Repro::Controls qw(is_control);
-use Repro::Rows qw(has_rows);
+use Repro::Rows qw(has_arrays has_rows);
 use Repro::Runs qw(uses_paper_loss);
 use Repro::Table qw(number);
 our @EXPORT_OK = qw(alpha_words check_words figure_labels floor short with_interval grouped labels_of model_of data_set_of for_rows for_drawn for_data has_drawn_data percent runs_of verdict_words hacking_words without_digest);
@@ -47,7 +47,10 @@ sub for_rows {
 sub has_drawn_data { return scalar grep { ($_->{about}{'data.train'} // '') =~ /\Acifar10-drawn/ } @_ }
 sub for_drawn { my ($words, @runs) = @_; return has_drawn_data(@runs) ? $words =~ s/\breal images\b/samples of ddpm-cifar10/gr : $words }
 
-sub for_data { my ($words, $run) = @_; return has_rows($run) ? for_rows($words) : for_drawn($words, $run) }
+sub for_data {
+    my ($words, $run) = @_;
+    return has_rows($run) ? for_rows($words) : has_arrays($run) ? $words =~ s/\bthe pixels\b/the values/r : for_drawn($words, $run);
+}
 
 # Of a row of verdicts.tsv. Measurements can agree with a theorem, but do not reproduce its proof.
 sub verdict_words { my ($row) = @_; return $row->{experiment} eq 'theory' && $row->{verdict} eq 'reproduced' ? 'consistent with closed forms' : $row->{verdict} }

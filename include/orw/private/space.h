@@ -1,5 +1,5 @@
 /* space.h - sample spaces: what a flow's vectors stand for. A flow draws x[D]. Decoding gives a sample, such as an
- * image or a row of a table, which rewards score and files store. Only `write` is collective. */
+ * image, a row of a table or an array, which rewards score and files store. Only `write` is collective. */
 #ifndef ORW_PRIVATE_SPACE_H
 #define ORW_PRIVATE_SPACE_H
 
@@ -42,6 +42,7 @@ struct orw_space_kind {
     const char *noun;       /* of one sample; its plural ends in s */
     const char *source;     /* data.set = SOURCE:.. selects this kind; NULL: it learns from the image formats */
     bool bounded;           /* x lies in [-1, 1] */
+    bool arrays;            /* samples are floats of any shape and range */
     bool measures_decoded;  /* metrics see decoded samples, not x */
     bool decodes_locally;   /* a decoded batch may not fit into one node, so each rank keeps only its share */
     bool learns_all_labels; /* the data's labels condition the flow even without model.classes */
@@ -96,5 +97,17 @@ orw_status orw_space_check_source(const orw_config *config, const char *name);
  * are borrowed until the release. */
 orw_status orw_space_prepare_rewards(const orw_space *space, const orw_config *config);
 void orw_space_release_rewards(const orw_config *config);
+
+/* Which arrays of a sheet are plotted, and how. A `count` of 0 means all points, or `rows` of curves or
+ * fields. The plot chooses `rows` and `columns` that are 0. */
+typedef struct orw_plot_layout {
+    int first, count, rows, columns;
+    int scale; /* sizes are multiples of it; 2 suits a screen */
+} orw_plot_layout;
+/* One RGB picture for each of the first `drawn` of sheets[count], on axes that span all of them: a scatter plot of
+ * points, or a grid of curves or of fields. The sheets have one shape, and those that are drawn have the samples of the
+ * layout. Free the pictures with orw_samples_free. */
+orw_status orw_plot_arrays(const orw_sheet *const *sheets, int count, int drawn, orw_plot_layout layout,
+                           orw_samples *pictures);
 
 #endif

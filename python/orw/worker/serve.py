@@ -36,7 +36,7 @@ def message(kind: bytes, text: str) -> bytes:
 
 
 def requests(source: BinaryIO) -> Iterator[tuple[NDArray[float32], list[str]]]:
-    """Samples [N, H, W, C], or [N, D] of a table, and their captions, until the input ends."""
+    """Samples [N, H, W, C], or [N, D] of rows and arrays, and their captions, until the input ends."""
     import numpy as np
 
     while len(head := source.read(HEADER.size)) == HEADER.size:
@@ -71,13 +71,14 @@ def refusing_training_mode(name: str) -> Iterator[None]:
 
 
 class Scorer:
-    """`flags`: captions, trial, quiet, budget (no extra calls). `columns` describes a table's rows, and is empty for pictures."""
+    """`flags`: captions, trial, quiet, budget (no extra calls). `columns` describes rows or arrays, and is empty for pictures."""
 
     def __init__(self, function: Callable[..., object], path: str, name: str, flags: Sequence[str], columns: dict[str, Any]) -> None:
         self.function, self.path, self.name, self.flags, self.columns = function, path, name, flags, columns
         signature = Signature(function)
         self.captioned = signature.takes_captions(name, "captions" in flags)
-        self.form = signature.row_form("types" in columns) if columns else signature.image_form()
+        self.shape: list[int] = columns.get("shape", [])  # of an array
+        self.form = signature.array_form(name, self.shape) if self.shape else signature.row_form("types" in columns) if columns else signature.image_form()
         self.trial, self.may_call_again = "trial" in flags, "trial" in flags and "budget" not in flags
         self.shown: set[object] = set()  # where exceptions were raised
         module = {TENSOR: "torch", PILLOW: "PIL", FRAME: "pandas"}.get(self.form, "numpy")
@@ -86,8 +87,13 @@ class Scorer:
         except ImportError:
             raise Refusal(f"{name} takes {self.form}, but {sys.executable} has no {module}; expected it installed, or another python.interpreter") from None
 
+    def in_form(self, samples: NDArray[float32]) -> Any:
+        if self.shape:
+            return importlib.import_module("torch").from_numpy(samples) if self.form == TENSOR else samples
+        return as_frame(samples, self.columns) if self.form == FRAME else as_images(samples, self.form) if self.form and samples.ndim == 4 else samples
+
     def call(self, samples: NDArray[float32], captions: list[str]) -> object:
-        batch: Any = as_frame(samples, self.columns) if self.form == FRAME else as_images(samples, self.form) if self.form and samples.ndim == 4 else samples
+        batch = self.in_form(samples)
         if self.form == FRAME and "class" in self.columns and "captions" in self.flags:
             batch[self.columns["class"]] = [caption if "classes" in self.columns else int(caption) for caption in captions]
         with refusing_training_mode(self.name) if self.trial else contextlib.nullcontext():
@@ -97,7 +103,7 @@ class Scorer:
     def report(self, error: BaseException, shape: Sequence[int]) -> bytes:
         # A simulator may well reject the samples of a trial, but these errors are not theirs.
         mistake = self.trial and isinstance(error, (NameError, ImportError))
-        hint = advice(error, shape if self.trial and self.form != FRAME else ())
+        hint = advice(error, shape if self.trial and self.form != FRAME and not self.shape else ())
         place = type(error), *((frame.f_code, line) for frame, line in traceback.walk_tb(error.__traceback__))
         if place not in self.shown and (mistake or "quiet" not in self.flags):
             self.shown.add(place)
@@ -119,6 +125,7 @@ class Scorer:
             raise Refusal(f"{self.name} returned a scalar for 2 samples, expected one number each; {batch_advice(shape)}") from None
 
     def answer(self, samples: NDArray[float32], captions: list[str]) -> bytes:
+        samples = samples.reshape(-1, *self.shape) if self.shape else samples
         count, shape = len(samples), () if self.form in (TENSOR, PILLOW) else samples.shape
         try:
             found = self.call(samples, captions)

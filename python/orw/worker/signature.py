@@ -94,6 +94,13 @@ class Signature:
     def image_form(self) -> str:
         return ARRAY if ARRAY in self.forms else next((form for form in self.forms if form != FRAME), ARRAY)
 
+    def array_form(self, name: str, shape: list[int]) -> str:
+        if ARRAY in self.forms or not self.forms:
+            return ARRAY
+        if TENSOR not in self.forms:
+            raise Refusal(f"{name} takes {self.forms[0]}, but the samples are arrays of shape {tuple(shape)}; expected it to take a NumPy array or a {TENSOR}")
+        return TENSOR
+
     def row_form(self, typed: bool) -> str:
         """A table of pandas is asked for by the annotation or, if columns are `typed`, by the parameter's name."""
         return FRAME if FRAME in self.forms and ARRAY not in self.forms or typed and self.is_named_as_table else ARRAY

@@ -138,7 +138,10 @@ int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
     judging self = {run->orw, ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
                     ORW_FORMAT("%s/samples/final.h5", run->folder), NULL};
     ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
-    int status = orw_cli_status(orw_samples_read(self.after, &samples));
+    ORW_LOCAL(orw_samples_free_rows) orw_sheet *arrays = NULL;
+    int status = orw_cli_status(orw_samples_read_rows(self.after, &arrays));
+    if (status != 0 || arrays) return status; /* no judge knows them */
+    status = orw_cli_status(orw_samples_read(self.after, &samples));
     if (status == 0) status = judge(&self, settings->keys, &samples, run->quality);
     free(self.table);
     if (status == ORW_EXIT_STOPPED) return status;

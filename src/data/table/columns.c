@@ -1,7 +1,7 @@
 /* columns.c - names and standardisation of a table's columns, as JSON:
  * {"names": [..], "mean": [..], "scale": [..], "class": NAME, "classes": [..]}, the last two where there are any.
  * Typed columns add "types" (type_text.c), the "omitted" identifiers, the "settings" that they were made with, and
- * any "totals" (totals.h). */
+ * any "totals" (totals.h). Arrays have only {"shape": [..]}. */
 #include <float.h>
 #include <jansson.h>
 #include <math.h>
@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "orw/local.h"
+#include "orw/private/dataset.h"
 #include "table.h"
 #include "totals.h"
 
@@ -16,6 +17,7 @@
 typedef struct typed_columns {
     orw_columns columns;
     orw_totals totals;
+    orw_array_shape shape;
     orw_column_type types[];
 } typed_columns;
 
@@ -30,6 +32,18 @@ const orw_totals *orw_columns_totals(const orw_columns *columns) {
 
 bool orw_columns_are_typed(const orw_columns *columns) {
     return json_object_get(columns->json, "types") != NULL;
+}
+
+const orw_array_shape *orw_columns_shape(const orw_columns *columns) {
+    const orw_array_shape *shape = &((const typed_columns *)columns)->shape;
+    return shape->rank ? shape : NULL;
+}
+
+size_t orw_columns_width(const orw_columns *columns) {
+    const orw_array_shape *shape = orw_columns_shape(columns);
+    size_t width = shape ? 1 : (size_t)columns->count;
+    for (int d = 0; shape && d < shape->rank; d++) width *= (size_t)shape->size[d];
+    return width;
 }
 
 /* The numbers that column c has in z. */
@@ -71,6 +85,22 @@ static orw_status take_totals(typed_columns *typed) {
                              part->name);
     }
     return ORW_OK;
+}
+
+static orw_status take_shape(typed_columns *typed, const json_t *sizes) {
+    const size_t rank = json_array_size(sizes);
+    bool good = rank >= 1 && rank <= ORW_ARRAY_RANK && json_object_size(typed->columns.json) == 1;
+    for (json_int_t values = 1; good && (size_t)typed->shape.rank < rank;) {
+        const json_int_t size = json_integer_value(json_array_get(sizes, (size_t)typed->shape.rank));
+        good = size >= 1 && size <= ORW_ARRAY_VALUES / values;
+        values *= good ? size : 1;
+        typed->shape.size[typed->shape.rank++] = (int)size;
+    }
+    if (!good)
+        return orw_error(ORW_ERR_INPUT, "expected a shape of 1 to %d positive sizes, with at most %d values in all",
+                         ORW_ARRAY_RANK, ORW_ARRAY_VALUES);
+    typed->columns.text = json_dumps(typed->columns.json, JSON_COMPACT);
+    return typed->columns.text ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a shape");
 }
 
 static orw_status fill(typed_columns *typed) {
@@ -116,13 +146,19 @@ static orw_status of_json(json_t *json, orw_columns **columns) {
         return orw_error(ORW_ERR_SYSTEM, "no memory for columns");
     }
     (*columns)->json = json;
-    const orw_status status = fill(typed);
+    const json_t *shape = json_object_get(json, "shape");
+    const orw_status status = shape ? take_shape(typed, shape) : fill(typed);
     if (status != ORW_OK) orw_columns_destroy(columns);
     return status;
 }
 
 orw_status orw_columns_parse(const char *text, orw_columns **columns) {
     return of_json(json_loads(text, JSON_REJECT_DUPLICATES, NULL), columns);
+}
+
+orw_status orw_columns_of_array(const char *shape, orw_columns **columns) {
+    json_t *sizes = json_loads(ORW_FORMAT("[%s]", shape), 0, NULL);
+    return of_json(json_pack("{so}", "shape", sizes ? sizes : json_null()), columns);
 }
 
 orw_status orw_columns_make(const orw_dataset *of, const char *const *names, const double *mean, const double *scale,

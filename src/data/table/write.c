@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "orw/local.h"
+#include "orw/private/dataset.h"
 #include "table.h"
 
 void orw_cell_print(const char *text, char separator, FILE *out) {
@@ -41,8 +42,23 @@ static void print_own_name(const orw_columns *columns, const char *name, char se
     orw_cell_print(unique, separator, out);
 }
 
+/* x0, x1, .. or x0_0, x0_1, .. by the index along each axis. */
+static void print_indices(const orw_columns *columns, char separator, FILE *out) {
+    const orw_array_shape *shape = orw_columns_shape(columns);
+    const size_t width = orw_columns_width(columns);
+    for (size_t k = 0; k < width; k++) {
+        if (k) fputc(separator, out);
+        size_t stride = width;
+        for (int d = 0; d < shape->rank; d++) {
+            stride /= (size_t)shape->size[d];
+            fprintf(out, "%c%zu", d ? '_' : 'x', k / stride % (size_t)shape->size[d]);
+        }
+    }
+}
+
 static void print_header(const orw_sheet *sheet, char separator, FILE *out) {
     const orw_columns *columns = sheet->columns;
+    if (orw_columns_shape(columns)) print_indices(columns, separator, out);
     for (int c = 0; c < columns->count; c++) {
         if (c) fputc(separator, out);
         orw_cell_print(columns->names[c], separator, out);
@@ -69,11 +85,12 @@ static void print_class(const orw_columns *columns, float number, char separator
 void orw_sheet_print(const orw_sheet *sheet, char separator, char decimal, FILE *out) {
     const orw_columns *columns = sheet->columns;
     const orw_column_type *types = orw_columns_types(columns);
+    const size_t width = orw_columns_width(columns);
     print_header(sheet, separator, out);
     for (int i = 0; i < sheet->count; i++) {
-        const float *row = sheet->rows + (size_t)i * (size_t)columns->count;
-        for (int c = 0; c < columns->count; c++) {
-            const bool constant = columns->scale[c] == 0 && row[c] == (float)columns->mean[c];
+        const float *row = sheet->rows + (size_t)i * width;
+        for (size_t c = 0; c < width; c++) {
+            const bool constant = columns->scale && columns->scale[c] == 0 && row[c] == (float)columns->mean[c];
             if (c) fputc(separator, out);
             const char *label = types ? orw_column_label(&types[c], row[c]) : NULL;
             if (label)
@@ -88,6 +105,12 @@ void orw_sheet_print(const orw_sheet *sheet, char separator, char decimal, FILE 
         }
         fputc('\n', out);
     }
+}
+
+const double *orw_sheet_extra(const orw_sheet *sheet, const char *name) {
+    for (int e = 0; e < sheet->extras; e++)
+        if (strcmp(sheet->extra_names[e], name) == 0) return sheet->extra[e];
+    return NULL;
 }
 
 static bool ends_with(const char *path, const char *ending) {
@@ -106,10 +129,17 @@ void orw_sheet_print_mark(const orw_columns *columns, FILE *out) {
     if (*text) fputs("\xef\xbb\xbf", out);
 }
 
+static orw_status write_npy(const orw_sheet *sheet, const char *path) {
+    const orw_array_shape row = {1, {sheet->columns->count}}, *shape = orw_columns_shape(sheet->columns);
+    char *sizes = ORW_FORMAT("%d", sheet->count);
+    if (!shape) shape = &row;
+    for (int d = 0; d < shape->rank; d++) orw_append(sizes, ORW_FORMATTED, ", %d", shape->size[d]);
+    return orw_npy_write_array(path, "<f4", sizes, sheet->rows,
+                               (size_t)sheet->count * orw_columns_width(sheet->columns) * sizeof *sheet->rows);
+}
+
 orw_status orw_sheet_write(const orw_sheet *sheet, const char *path, bool decimal_comma) {
-    if (ends_with(path, ".npy"))
-        return orw_npy_write_array(path, "<f4", ORW_FORMAT("%d, %d", sheet->count, sheet->columns->count), sheet->rows,
-                                   (size_t)sheet->count * (size_t)sheet->columns->count * sizeof *sheet->rows);
+    if (ends_with(path, ".npy")) return write_npy(sheet, path);
     ORW_LOCAL(orw_free) char *text = NULL;
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
