@@ -27,7 +27,7 @@ static const char usage[] =
     "uint8\n"
     "[N,H,W,C] for NumPy; or NAME/, a folder of PNG files. For MODEL.h5 may stand a name: sprites, ddpm-cifar10.\n"
     "Of a model of a table OUT is NAME.csv or NAME.tsv, in its units and column names; NAME.npy, float32 [N,D]; or\n"
-    "NAME.h5.\n"
+    "NAME.h5. A flow of arrays, such as points or sequences, takes the same, and NAME.npy has their shape.\n"
     "\n"
     "  --count N       samples (default 64)\n"
     "  --seed S        of the noise that the flow starts from (default 0)\n"
@@ -458,7 +458,7 @@ static orw_status find_place(const char *to, const char *input, char place[ORW_O
     if (orw_sheet_takes(to)) return orw_cli_images_beside(to, input, place);
     const orw_status status = orw_cli_images_place(to, input, place);
     if (status == ORW_OK || orw_cli_ending_fits(to, ".h5", NULL)) return status;
-    return orw_error(status, "%s; for rows of a table NAME.csv", orw_error_text());
+    return orw_error(status, "%s; for rows of a table or arrays NAME.csv", orw_error_text());
 }
 
 int orw_cli_sample(int argc, char **argv) {

@@ -5,7 +5,8 @@
 #include "orw/private/space.h"
 
 /* An entry for each orw_space_NAME. The first that matches is taken; the last two cover all the rest. */
-#define ORW_SPACES(SPACE)        SPACE(rows) SPACE(large_latents) SPACE(latents) SPACE(arrays) SPACE(pixels)
+#define ORW_SPACES(SPACE)                                                                                              \
+    SPACE(rows) SPACE(decoded_arrays) SPACE(large_latents) SPACE(latents) SPACE(arrays) SPACE(pixels)
 #define ORW_SPACE_DECLARED(name) extern const orw_space_kind orw_space_##name;
 ORW_SPACES(ORW_SPACE_DECLARED)
 
@@ -36,7 +37,6 @@ orw_status orw_arrays_show(const orw_space *space, const orw_space_output *outpu
 orw_status orw_rows_check_output(const orw_space *space, const orw_space_output *output, bool *shown);
 orw_status orw_rows_show(const orw_columns *columns, const orw_space_output *output);
 
-/* A kind that decodes to arrays also sets `measures_decoded`, since `read` gives decoded samples. */
 #define ORW_STORED_AS_ARRAYS                                                                                           \
     .noun = "array", .arrays = true, .shape = orw_pixels_shape, .check_config = orw_arrays_check_config,               \
     .add_provenance = orw_arrays_add_provenance, .write = orw_arrays_write, .read = orw_arrays_read,                   \

@@ -1,4 +1,4 @@
-/* latents.c - images that are decoded from a flow's vectors, by its own autoencoder or by a large pre-trained decoder.
+/* latents.c - images or arrays that are decoded from a flow's vectors, by its own decoder or a large pre-trained one.
  */
 #include "kinds.h"
 #include "orw/private/torch.h"
@@ -10,6 +10,10 @@ static bool matches(const orw_space *space) {
 static bool matches_large(const orw_space *space) {
     return matches(space) && space->flow &&
            space->decoder.network != orw_network_autoencoder(space->flow, NULL).network;
+}
+
+static bool matches_arrays(const orw_space *space) {
+    return orw_torch_has_decoder(space->flow) && orw_space_arrays.matches(space);
 }
 
 /* A residual MLP for vectors, else a U-Net. */
@@ -40,6 +44,9 @@ const orw_space_kind orw_space_latents = {.name = "latents",
                                           .decode = decode,
                                           .quantise = orw_pixels_quantise,
                                           ORW_STORED_AS_IMAGES};
+
+const orw_space_kind orw_space_decoded_arrays = {
+    .name = "arrays", .measures_decoded = true, .matches = matches_arrays, .decode = decode, ORW_STORED_AS_ARRAYS};
 
 /* Such flows are imported and never pre-trained, so nothing is encoded. */
 const orw_space_kind orw_space_large_latents = {

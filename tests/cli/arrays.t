@@ -95,4 +95,14 @@ fails "pictures takes list.*arrays of shape (2, 5)" "a function of Pillow images
     "$orw" run run.conf --out refused --jobs 1 --set reward=python:mine.py:pictures
 fails "brightness scores images" "and so is a built-in reward of pictures" "$orw" run run.conf --out refused --jobs 1 --set reward=brightness
 
+run "$orw" tune curves.h5 mine.py --out tuned --jobs 1
+is "$status" 0 "orw tune needs no settings" || tap_show stderr "$err"
+holds "$(sed -n 's/^win rate.* \([0-9]*\)% of.*/\1/p' tap.out) >= 75" "and learns"
+is "$(cut -c 1-15 tap.out | grep -c '^diversity') $(grep -c 'quality\|picture' tap.out)" "1 0" "its summary has the variance, and no judge of pictures"
+is "$(size tuned/before-after.png)" 752x436 "before-after.png has three rows of curves in each half"
+set -- tuned/tune/runs/base/samples/final.h5 tuned/samples.h5
+"$orw" grid "$1" base.png --axes "$2" && cmp base.png tuned/figures/tune/grid-base.png
+report $? "the report's sheets share their axes"
+unlike "$(cat tuned/report.html)" "the pixels" "and it speaks of no pixels"
+
 done_testing

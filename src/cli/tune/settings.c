@@ -13,6 +13,7 @@
 #include "orw/pipeline.h"
 #include "orw/private/blend.h"
 #include "orw/private/redact.h"
+#include "orw/private/space.h"
 #include "orw/private/torch.h"
 #include "orw/store.h"
 #include "orw/textfile.h"
@@ -96,7 +97,9 @@ static orw_status start_from_model(const tune_request *request, const orw_dictio
                          source);
     if (orw_network_columns(network))
         return orw_error(ORW_ERR_INPUT, "%s: found a model of a table, expected the table itself", source);
-    const bool latent = orw_network_autoencoder(network, values).network;
+    /* Arrays are as unbounded as latents, and take their defaults. */
+    const bool latent = orw_network_autoencoder(network, values).network ||
+                        orw_space_resolve((orw_space){.flow = network}).kind->arrays;
     settings->diffusion = !latent && orw_network_is_diffusion(network);
     ORW_CALL(read_defaults(latent                          ? LATENT
                            : !settings->diffusion          ? PIXELS
