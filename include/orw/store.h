@@ -122,7 +122,8 @@ orw_status orw_samples_write_rows(const orw_comm *comm, const orw_plan *plan, co
                                   const orw_columns *columns, const float *rows, const orw_samples_list *lists,
                                   const orw_dictionary *about);
 /* Such a file as a sheet, whose extras are its lists; *sheet is NULL where the file has images. A file of arrays,
- * /arrays float32 [batch, ..], gives a sheet without named columns, which orw_sheet_write writes in their shape. */
+ * /arrays float32 [batch, ..], gives a sheet without named columns, which orw_sheet_write writes in their shape.
+ * So do images of one pixel, which are points. */
 orw_status orw_samples_read_rows(const char *path, orw_sheet **sheet);
 void orw_samples_free_rows(orw_sheet **sheet);
 

@@ -47,8 +47,7 @@ orw_status orw_arrays_read(const orw_space *space, const char *path, float **mea
     ORW_LOCAL(orw_samples_free_rows) orw_sheet *sheet = NULL;
     const size_t D = orw_shape_size(orw_pixels_shape(space));
     ORW_CALL(orw_samples_read_rows(path, &sheet));
-    if (!sheet) return orw_pixels_read(space, path, measured, count); /* as up to version 0.5.0 */
-    if (orw_columns_width(sheet->columns) != D)
+    if (!sheet || orw_columns_width(sheet->columns) != D)
         return orw_error(ORW_ERR_INPUT, "%s: samples of another shape than the base model's", path);
     const double *reward = orw_sheet_extra(sheet, "reward");
     float *x = *measured = malloc((size_t)sheet->count * D * sizeof *x);

@@ -80,18 +80,31 @@ static const float *array_at(const plot *p, const orw_sheet *sheet, int i) {
     return reward && !isfinite(reward[i]) ? NULL : sheet->rows + (size_t)i * p->values;
 }
 
+/* Three slices of a field are red, green and blue. Of any other number the middle one is shown. */
+static size_t slice_of(const plot *p, int channel) {
+    return start_of(p, p->others == 3 ? channel : (p->others - 1) / 2);
+}
+
+/* Of the values that are drawn. */
+static void widen(range *r, const plot *p, const float *x, int which) {
+    const bool field = p->kind == FIELD;
+    for (int c = 0; c < (field && p->others == 3 ? 3 : 1); c++) {
+        const float *start = x + (field ? slice_of(p, c) : start_of(p, which));
+        for (size_t i = 0; i < (size_t)(p->kind == SCATTER ? 1 : p->along.size); i++)
+            for (size_t k = 0; k < (size_t)(field ? p->across.size : 1); k++) {
+                const double value = start[i * p->along.stride + k * p->across.stride];
+                if (isfinite(value) && value < r->least) r->least = value;
+                if (isfinite(value) && value > r->most) r->most = value;
+            }
+    }
+}
+
 static range find_range(const plot *p, const orw_sheet *const *sheets, int count, int which) {
-    const axis over = p->kind == FIELD ? (axis){(int)p->values, 1} : p->kind == CURVES ? p->along : (axis){1, 1};
-    const size_t start = start_of(p, which);
     range r = {.least = INFINITY, .most = -INFINITY};
     for (int s = 0; s < count; s++)
         for (int i = 0; i < sheets[s]->count; i++) {
             const float *x = array_at(p, sheets[s], i);
-            for (size_t k = 0; x && k < (size_t)over.size; k++) {
-                const double value = x[start + k * over.stride];
-                if (isfinite(value) && value < r.least) r.least = value;
-                if (isfinite(value) && value > r.most) r.most = value;
-            }
+            if (x) widen(&r, p, x, which);
         }
     if (r.least > r.most) r.least = r.most = 0;
     const int digits = MIN(orw_digits_to_show(fmax(fabs(r.least), fabs(r.most)), r.most - r.least, 3), 9);
@@ -148,10 +161,8 @@ static void draw_curves(const orw_canvas *on, const plot *p, const float *x, orw
     }
 }
 
-/* Three slices are red, green and blue. Of any other number the middle one is shown. */
 static void draw_field(const orw_canvas *on, const plot *p, const float *x, orw_box box) {
-    size_t slice[3];
-    for (int c = 0; c < 3; c++) slice[c] = start_of(p, p->others == 3 ? c : (p->others - 1) / 2);
+    const size_t slice[3] = {slice_of(p, 0), slice_of(p, 1), slice_of(p, 2)};
     for (int row = 0; row < box.height; row++)
         for (int column = 0; column < box.width; column++) {
             const float *at = x + (size_t)row * (size_t)p->along.size / (size_t)box.height * p->along.stride +

@@ -1,6 +1,7 @@
 /* samples.c - one round's images, rows or arrays with their rewards, written by all ranks through MPI-IO. */
 #include "h5.h"
 
+#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -279,7 +280,7 @@ static orw_status read_lists(hid_t file, const char *path, stored_rows *s) {
     for (int i = 0, members = orw_h5_members(file); i < members; i++) {
         char name[ORW_H5_NAME];
         ORW_CALL(orw_h5_member(file, i, name));
-        if (orw_is_choice("provenance|rows|arrays|index|" ORW_SAMPLES_CLASS, name)) continue;
+        if (orw_is_choice("provenance|rows|arrays|images|index|" ORW_SAMPLES_CLASS, name)) continue;
         if (s->sheet.extras == MOST_LISTS || orw_text_flaw(name))
             return orw_error(ORW_ERR_INPUT, "%s: expected at most %d lists, with plain names", path, MOST_LISTS);
         const int e = s->sheet.extras++;
@@ -308,18 +309,29 @@ static orw_status read_shape(const char *path, const orw_h5_array *array, orw_co
     return orw_blame(path, orw_columns_of_array(sizes, of_arrays));
 }
 
-static orw_status read_rows(hid_t file, const char *path, stored_rows *s) {
-    const bool are_arrays = orw_h5_has(file, "arrays");
-    const char *name = are_arrays ? "arrays" : "rows";
+/* NULL: the file has pictures. Up to version 0.5.0 points were stored as pictures of one pixel. */
+static const char *name_of_rows(hid_t file) {
+    orw_h5_array images;
+    if (orw_h5_has(file, "rows")) return "rows";
+    if (orw_h5_has(file, "arrays")) return "arrays";
+    const bool found = orw_h5_inspect(file, "", "images", &images) == ORW_OK && images.rank == 4;
+    return found && images.kind == H5T_INTEGER && images.shape[1] == 1 && images.shape[2] == 1 ? "images" : NULL;
+}
+
+static orw_status read_rows(hid_t file, const char *path, const char *name, stored_rows *s) {
+    const bool of_table = strcmp(name, "rows") == 0, bytes = strcmp(name, "images") == 0;
     orw_h5_array array;
     ORW_CALL(orw_h5_inspect(file, path, name, &array));
-    ORW_CALL(are_arrays ? read_shape(path, &array, &s->columns) : read_columns(file, path, &array, &s->columns));
+    if (bytes) array = (orw_h5_array){.rank = 2, .shape = {array.shape[0], array.shape[3]}, .kind = H5T_FLOAT};
+    ORW_CALL(of_table ? read_columns(file, path, &array, &s->columns) : read_shape(path, &array, &s->columns));
     if (array.kind != H5T_FLOAT || array.shape[0] < 1 || array.shape[0] > 1 << 24)
         return orw_error(ORW_ERR_INPUT, "%s: /%s is not an array of reals for 1 to %d samples", path, name, 1 << 24);
     s->sheet.count = (int)array.shape[0];
-    s->x = malloc((size_t)array.shape[0] * orw_columns_width(s->columns) * sizeof *s->x);
+    const size_t values = (size_t)array.shape[0] * orw_columns_width(s->columns);
+    s->x = malloc(values * sizeof *s->x);
     if (!s->x) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
     ORW_CALL(orw_h5_read(file, name, H5T_NATIVE_FLOAT, s->x));
+    for (size_t k = 0; bytes && k < values; k++) s->x[k] = orw_from_pixel((uint8_t)fminf(fmaxf(s->x[k], 0), 255));
     ORW_CALL(read_lists(file, path, s));
     s->sheet = (orw_sheet){
         s->columns, s->sheet.count, s->x, s->classes, s->sheet.extras, s->names, (const double *const *)s->list};
@@ -330,11 +342,12 @@ orw_status orw_samples_read_rows(const char *path, orw_sheet **sheet) {
     hid_t file;
     *sheet = NULL;
     ORW_CALL(orw_h5_open(path, "samples", &file));
-    if (!orw_h5_has(file, "rows") && !orw_h5_has(file, "arrays")) return orw_h5_close(file, ORW_OK);
+    const char *name = name_of_rows(file);
+    if (!name) return orw_h5_close(file, ORW_OK);
     stored_rows *s = calloc(1, sizeof *s);
     *sheet = (orw_sheet *)s;
-    const orw_status status =
-        orw_h5_close(file, s ? read_rows(file, path, s) : orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path));
+    const orw_status status = orw_h5_close(file, s ? read_rows(file, path, name, s)
+                                                   : orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path));
     if (status != ORW_OK) orw_samples_free_rows(sheet);
     return status;
 }

@@ -51,6 +51,9 @@ report $? "orw grid plots them, and another file widens the axes"
 "$orw" grid s.h5 both.png --below other.h5 --count 4
 is "$(size both.png)" 332x153 "or is drawn below"
 fails "--below.*same shape" "unless it has another shape" "$orw" grid s.h5 both.png --below p.h5
+python3 -c "import numpy as np; np.save('bytes.npy', np.uint8([0, 255, 51]).reshape(1, 1, 1, 3))"
+"$orw" export --images bytes.h5 npy:bytes.npy 2> /dev/null && "$orw" export --rows old.npy bytes.h5
+holds "np.allclose(np.load('old.npy'), [[-1, 1, -0.6]])" "points that were stored as pictures of one pixel are read as points"
 
 cat > mine.py << 'END'
 import numpy as np

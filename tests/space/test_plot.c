@@ -60,6 +60,9 @@ static void test_fields(void) {
        "a field of three channels is an RGB image, scaled to the range of both sheets");
     ok(same(&p, &channels_last), "wherever its channels are");
     ok(colour(&grey, 0, 31, 0) == 0x666666, "one of a single channel is grey");
+    brighter[AREA] = 1000;
+    ORW_LOCAL(orw_samples_free) orw_samples two = plot("2,8,16", 1, first + AREA, brighter, NULL);
+    ok(same(&two, &grey), "a channel that is not shown has no part in the range");
 }
 
 int main(void) {
