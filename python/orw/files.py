@@ -56,7 +56,8 @@ def class_names(file: h5py.File) -> list[str]:
     if "rows" in file and (names := json.loads(text(file["rows"].attrs["columns"])).get("classes")):
         return list(names)
     listed = text(file["provenance"].attrs.get("data.classes", "")) if "provenance" in file else ""
-    return listed.split("|") if listed and ", sha256 " not in listed else []  # a digest stands for a very long list
+    is_digest = listed.lstrip("0123456789").startswith(", sha256 ")  # which stands for a very long list
+    return [name.replace("\x1f", "|") for name in listed.split("|")] if listed and not is_digest else []  # U+001F stands for a name's own |
 
 
 def samples_file(path: str | os.PathLike[str]) -> Path:
