@@ -11,9 +11,11 @@ from torch.utils.flop_counter import FlopCounterMode
 
 from .flow import Flow, unwrapped
 from .parts import Parts, digest
+from .prompts import MOST_BYTES
 from .worker.errors import Refusal
 
 SCHEDULE_KEYS = ("num_train_timesteps", "beta_schedule", "beta_start", "beta_end", "prediction_type", "rescale_betas_zero_snr", "variance_type", "clip_sample")
+BAR = "\x1f"  # stands for a | within a name (src/data/classes.c)
 TRIED = 2  # samples
 
 
@@ -51,10 +53,10 @@ def try_flow(flow: Flow) -> tuple[tuple[int, ...], int]:
     return shape or (1,), counter.get_total_flops() // TRIED
 
 
-def digest_of_frozen(flow: Flow) -> str:
-    """Of all that the flat vector needs beside it."""
-    total, trained = xxhash.xxh64(), {id(parameter) for parameter in flow.trained().values()}
-    for value in flow.network.state_dict(keep_vars=True).values():
+def digest_of_weights(network: Any) -> str:
+    """Of the frozen ones, and of the shapes of all."""
+    total, trained = xxhash.xxh64(), {id(parameter) for parameter in network.parameters() if parameter.requires_grad}
+    for value in network.state_dict(keep_vars=True).values():
         if torch.is_tensor(value):
             total.update(repr((tuple(value.shape), id(value) in trained)).encode())
             total.update(b"" if id(value) in trained else value.detach().cpu().contiguous().reshape(-1).view(torch.uint8).numpy())
@@ -83,10 +85,10 @@ def describe(flow: Flow, device: Any = None) -> dict[str, object]:
         raise Refusal("no parameter of the network requires a gradient, expected those that are to be trained")
     if flow.layout()[-1] >= 1 << 31:
         raise Refusal(f"found {flow.layout()[-1]} parameters that require a gradient, expected fewer than 2^31; PEFT's adapters need far fewer")
-    if any("|" in name for name in flow.names) or len("|".join(flow.names).encode()) > 60000:
-        raise Refusal("conditions: expected names without |, of at most 60,000 bytes in all")
+    if len("|".join(flow.names).encode()) > MOST_BYTES:
+        raise Refusal(f"conditions: expected names of at most {MOST_BYTES} bytes in all")
     with flow.evaluating():
-        parts = Parts(flow)  # before the first pass, which may fill caches
+        parts = Parts(flow.fingerprint() if hasattr(flow, "fingerprint") else flow)  # before the first pass, which may fill caches
     if device and flow.like().device.type == "cpu":
         flow.to(device)
     shape, operations = try_flow(flow)
@@ -98,10 +100,11 @@ def describe(flow: Flow, device: Any = None) -> dict[str, object]:
         **schedule_of(flow),
         "parameters": flow.layout()[-1],
         "num_classes": flow.count,
-        "frozen": digest_of_frozen(flow),
+        "frozen": digest_of_weights(flow.network),
         "code": digest(parts.digests, parts.variables),
         "about.torch": f"PyTorch {torch.__version__} on {flow.like().device}",
         "about.torch.operations": operations,
+        **({"about.torch.lora": "true"} if hasattr(flow, "save_lora_weights") else {}),
         **({"about.data.conditioned": "always"} if flow.count else {}),
-        **({"about.data.classes": "|".join(flow.names)} if flow.names else {}),
+        **({"about.data.classes": "|".join(name.replace("|", BAR) for name in flow.names)} if flow.names else {}),
     }

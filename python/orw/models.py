@@ -5,17 +5,19 @@ import contextlib
 import os
 import shutil
 import tempfile
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path
 from typing import Protocol
 
 from .caller import Caller, Service
 from .flow import Flow
 from .function import Function
-from .hub import check_network, locate
-from .inputs import FLOW, FUNCTION, write_flow, write_function, writing_inputs
+from .hub import check_network, locate, reads_text
+from .inputs import FLOW, FUNCTION, replacing, write_flow, write_function, writing_inputs
 from .program import Program, TuneError, tune_options, with_arguments
-from .tuned import FlowResult, TuneResult, detach_results
+from .prompts import clean
+from .tuned import FlowResult, PipelineResult, TuneResult, detach_results
+from .worker.errors import Refusal
 
 
 class Pipeline(Protocol):
@@ -61,35 +63,57 @@ def write_model(model: str | Pipeline | Flow, inputs: Path) -> str:
     return model if isinstance(model, str) else str(inputs / "model")
 
 
+def write_prompts(prompts: Iterable[str], inputs: Path) -> Path:
+    try:
+        text = "".join(f"{prompt}\n" for prompt in clean(prompts))
+    except Refusal as refusal:
+        raise TuneError(str(refusal)) from None
+    with replacing(inputs / "orw_prompts.txt") as path:
+        path.write_text(text, encoding="utf-8")
+    return inputs / "orw_prompts.txt"
+
+
+def pipeline_options(model: object, **options: object) -> dict[str, object]:
+    given = {name: value for name, value in options.items() if value is not None}
+    if given and not reads_text(model):
+        raise TypeError(f"{', '.join(given)}: found with another model, expected a text-to-image pipeline")
+    return given
+
+
 def tune_model(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable[..., object] | str, calls: int | None = None, *,
                out: str | os.PathLike[str] = "results/tune", minimise: bool = False, alpha: float | None = None, control: bool = False,
                seed: int = 1, jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
-               keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None) -> TuneResult:
+               keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None, prompts: Iterable[str] | None = None,
+               height: int | None = None, width: int | None = None, guidance_scale: float | None = None, rank: int | None = None) -> TuneResult:
     if not (isinstance(model, (str, os.PathLike, Flow)) or hasattr(model, "save_pretrained")) or not (callable(reward) or isinstance(reward, str)):
         raise TypeError(f"found {type(model).__name__} and {type(reward).__name__}, "
                         "expected a DataFrame, an orw.Flow, a pipeline or a model's name or folder, and a function")
     program, folder = Program.find(), Path(out).expanduser()
     function = Function(reward) if callable(reward) else None
     services: dict[str, Service] = {FUNCTION: function} if function else {}
-    if isinstance(model, Flow):
+    model = locate(program, name_of(model), quiet) if isinstance(model, (str, os.PathLike)) else model
+    of_pipeline = pipeline_options(model, height=height, width=width, guidance_scale=guidance_scale, rank=rank)
+    if isinstance(model, Flow) or reads_text(model):
         from .served_flow import ServedFlow  # which imports PyTorch
 
-        services[FLOW] = served = ServedFlow(model)
-    elif isinstance(model, (str, os.PathLike)):
-        model = locate(program, name_of(model), quiet)
-    else:
+        services[FLOW] = served = ServedFlow(model, prompts, **of_pipeline)
+        model, prompts = served.flow, None
+    elif not isinstance(model, str):
         check_pipeline(model)
     with contextlib.ExitStack() as call:
         with writing_inputs(folder, call) as inputs:
             detach_results(folder)
             source = write_model(model, inputs)
+            listed = None if prompts is None else write_prompts(prompts, inputs)
             spelling = write_function(inputs, function.source()) if function else str(reward)
         caller = call.enter_context(Caller(services, fork, quiet))
         if FLOW in services and not caller.may_fork:  # further ranks would only wait for their turn
             jobs = jobs or 1
-        options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, minimise=bool(minimise),
+        options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, prompts=listed, minimise=bool(minimise),
                                control=bool(control), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
         if "python:" not in spelling and not spelling.partition(":")[0].endswith(".py"):
             options = [option for option in options if not option.startswith("--set=python.interpreter=")]  # a key for nothing is refused
         summary = with_arguments(program.run(["tune", source, spelling, *options], quiet, caller))
-    return FlowResult(folder, summary, served, fork) if isinstance(model, Flow) else TuneResult(folder, summary)
+    if not isinstance(model, Flow):
+        return TuneResult(folder, summary)
+    return (PipelineResult if hasattr(model, "tuned") else FlowResult)(folder, summary, served, fork)

@@ -178,6 +178,8 @@ class Parts:
         if isinstance(value, getattr(sys.modules.get("torch"), "Tensor", ())):  # its pickle has an address
             flat = value.detach().cpu().to_dense().contiguous().reshape(-1)  # a network's weights are hashed without a copy
             return [str(value.dtype), tuple(value.shape), hashlib.sha256(flat.view(sys.modules["torch"].uint8).numpy()).hexdigest()]
+        if type(value).__name__ == "FrozenDict":  # a configuration of diffusers, whose notes have a path and the order of a set
+            return [item for item in value.items() if not item[0].startswith("_")]
         if isinstance(value, Definition):
             return self.definition(value.of)
         if isinstance(value, ctypes.CDLL):  # it has addresses

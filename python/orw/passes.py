@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import itertools
 import math
 import mmap
 import os
@@ -15,13 +16,16 @@ import torch
 
 from .description import describe
 from .flow import Flow, unwrapped
+from .pipelines import accelerator, pipeline_flow
+from .program import TuneError
+from .prompts import with_prompts
 from .worker import errors
 from .worker.errors import Refusal
 from .worker.loading import import_file
 from .worker.serve import REFUSED, message, private_streams
 
 REQUEST, DONE = struct.Struct("4i2Q"), struct.pack("<I", 0)
-DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE = range(5)
+DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE, SAVE_LORA = range(6)
 SLOTS = 3  # vectors of weights. Another one follows, for gradients and for the network's own values.
 
 
@@ -30,6 +34,12 @@ def share(path: str, size: int) -> Any:
         if os.fstat(file.fileno()).st_size < size:
             file.truncate(size)
         return torch.frombuffer(mmap.mmap(file.fileno(), size), dtype=torch.uint8)[: size // 4 * 4].view(torch.float32)
+
+
+def texts_in(path: str) -> list[str]:
+    """Each ends with a NUL, and an empty one ends the list."""
+    with open(path, "rb") as file:
+        return [os.fsdecode(text) for text in itertools.takewhile(bool, file.read().split(b"\0"))]
 
 
 class Passes:
@@ -106,6 +116,8 @@ class Passes:
             self.slots[slot] = [shared.to(own.device, own.dtype) for shared, own in zip(self.shared[slot], self.parameters)]
         if operation == DESCRIBE:
             return self.write_description()
+        if operation == SAVE_LORA:
+            return self.flow.save_lora_weights(*texts_in(self.arrays_path))  # type: ignore[attr-defined,no-any-return]
         with self.using([] if operation == DECODE else self.slots[slot]):
             if operation == DECODE:
                 self.decode(count)
@@ -117,19 +129,19 @@ class Passes:
 
 def refusal_of(error: BaseException, path: str) -> str:
     """One line, after the traceback of an exception."""
-    if isinstance(error, Refusal):
+    if isinstance(error, (Refusal, TuneError)):
         return str(error)
     errors.show(error)
     return f"the flow raised {errors.describe(error, path)}"
 
 
-def answers(find: Callable[[], tuple[Flow, dict[str, Any]]], path: str, words: list[str], source: BinaryIO) -> Iterator[bytes]:
-    """One for each request. `words` end with the paths of the shared memory."""
+def answers(find: Callable[[list[str]], tuple[Flow, dict[str, Any]]], path: str, words: list[str], source: BinaryIO) -> Iterator[bytes]:
+    """One for each request. `words` end with the paths of the shared memory, where the prompts are at first."""
     passes = None
     while len(request := source.read(REQUEST.size)) == REQUEST.size:
         try:
             with torch.inference_mode(False):
-                passes = passes or Passes(*find(), *words[-2:])
+                passes = passes or Passes(*find(texts_in(words[-1])), *words[-2:])
                 passes.answer(*REQUEST.unpack(request))
         except (Exception, SystemExit) as error:
             yield message(REFUSED, refusal_of(error, path))
@@ -137,20 +149,26 @@ def answers(find: Callable[[], tuple[Flow, dict[str, Any]]], path: str, words: l
         yield DONE
 
 
-def load(source: str) -> tuple[Flow, dict[str, Any]]:
-    """The flow of FILE.py or FILE.py:NAME, on the GPU of this rank if there is one. NAME is a flow, or a function that returns one."""
+def flow_of_file(source: str) -> Flow:
+    """FILE.py or FILE.py:NAME. NAME is a flow, or a function that returns one."""
     path, _, name = source.rpartition(":") if not source.endswith(".py") else (source, "", "flow")
     if not os.path.isfile(path):
         raise Refusal("no such file, expected one that defines a flow")
-    device = torch.accelerator.current_accelerator() if hasattr(torch, "accelerator") and torch.accelerator.is_available() else None
-    if device:
-        torch.accelerator.set_device_index(int(os.environ["ORW_LOCAL_RANK"]) % torch.accelerator.device_count())
-    torch.manual_seed(0)  # all ranks must make the same network, with the same fresh adapters
     found = getattr(import_file(os.path.abspath(path)), name, None)
     flow = found() if callable(found) and not isinstance(found, torch.nn.Module) else found
     if not isinstance(flow, Flow):
         what = f"no function {name}" if found is None else type(flow).__name__
         raise Refusal(f"found {what}, expected a function {name} that returns an orw.Flow; a reward comes after the model")
+    return flow
+
+
+def load(source: str, prompts: list[str]) -> tuple[Flow, dict[str, Any]]:
+    """The flow of a Python file or of a pipeline's folder, on the GPU of this rank if there is one."""
+    if device := accelerator():
+        torch.accelerator.set_device_index(int(os.environ["ORW_LOCAL_RANK"]) % torch.accelerator.device_count())
+    torch.manual_seed(0)  # all ranks must make the same network, with the same fresh adapters
+    flow = pipeline_flow(source, prompts or None) if os.path.isdir(source) else flow_of_file(source)
+    flow = with_prompts(flow, prompts) if prompts else flow
     return flow, describe(flow, device)
 
 
@@ -163,7 +181,8 @@ def outlast_stop_signals() -> None:
 def main(*words: str) -> None:
     outlast_stop_signals()
     source, sink = private_streams()
-    for answer in answers(lambda: load(words[0]), os.path.abspath(words[0].partition(".py:")[0].removesuffix(".py") + ".py"), list(words), source):
+    path = os.path.abspath(words[0].partition(".py:")[0].removesuffix(".py") + ".py")
+    for answer in answers(lambda prompts: load(words[0], prompts), path, list(words), source):
         sink.write(answer)
         sink.flush()
     sys.stderr.flush()

@@ -2,24 +2,31 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Iterator
-from typing import BinaryIO
+from collections.abc import Iterable, Iterator
+from typing import Any, BinaryIO
 
 from .description import describe
 from .flow import Flow
 from .passes import answers, outlast_stop_signals, refusal_of
-from .program import TuneError
+from .pipelines import pipeline_flow
+from .program import TuneError, with_arguments
+from .prompts import with_prompts
 from .worker.errors import Refusal
 
 
 class ServedFlow:
-    def __init__(self, flow: Flow) -> None:
+    def __init__(self, model: Any, prompts: Iterable[str] | None = None, **options: Any) -> None:
+        """`model` is a flow, or a text-to-image pipeline with the options of PipelineFlow."""
+        try:
+            flow = pipeline_flow(model, prompts, **options) if not isinstance(model, Flow) else model if prompts is None else with_prompts(model, prompts)
+        except Refusal as refusal:
+            raise TuneError(with_arguments(str(refusal))) from None
         self.flow, self.caller = flow, os.getpid()
         self.path = getattr(getattr(flow.forward or flow.network.forward, "__code__", None), "co_filename", "")
         try:
             self.description = describe(flow)
         except Refusal as refusal:
-            raise TuneError(str(refusal)) from None
+            raise TuneError(with_arguments(str(refusal))) from None
         except Exception as error:
             raise TuneError(f"{refusal_of(error, self.path)}; it was called with t[2] and x{[2, *flow.shape]} in the order {flow.order}") from None
 
@@ -29,4 +36,8 @@ class ServedFlow:
     def serve(self, words: list[str], source: BinaryIO) -> Iterator[bytes]:
         if os.getpid() != self.caller:
             outlast_stop_signals()
-        return answers(lambda: (self.flow, self.description), self.path, words, source)
+        return answers(self.under, self.path, words, source)
+
+    def under(self, prompts: list[str]) -> tuple[Flow, dict[str, Any]]:
+        flow = with_prompts(self.flow, prompts) if prompts else self.flow
+        return flow, self.description if flow is self.flow else describe(flow)

@@ -10,10 +10,8 @@ import weakref
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-import numpy as np
-
 from .caller import Caller
-from .files import SEAL_BYTES
+from .files import SEAL_BYTES, samples
 from .inputs import FLOW, write_flow
 from .program import Program, TuneError
 from .worker.samples import as_pillow
@@ -76,10 +74,10 @@ class TuneResult:
         """Fresh pictures as a list of Pillow images, or other samples as an array. They are drawn by the solver that the model was evaluated with."""
         options = {"count": count, "seed": seed, "label": label, "prompt": prompt}
         with tempfile.TemporaryDirectory() as scratch:
-            self._run(["sample", str(self._path("policy.h5")), f"{scratch}/samples.npy",
+            self._run(["sample", str(self._path("policy.h5")), f"{scratch}/samples.h5",
                        *(f"--{name}={value}" for name, value in options.items() if value is not None)], Path(scratch))
-            samples = np.load(f"{scratch}/samples.npy")
-        return as_pillow(samples) if samples.dtype == np.uint8 else samples
+            found = samples(f"{scratch}/samples.h5")
+        return as_pillow(found["images"]) if "images" in found else found["arrays"]
 
     def _run(self, arguments: list[str], scratch: Path) -> None:
         Program.find().run(arguments, quiet=True)
@@ -118,3 +116,11 @@ class FlowResult(TuneResult):
 
     def state_dict(self) -> dict[str, Tensor]:
         return self._served.flow.state_dict(self._path("policy.h5"))
+
+
+class PipelineResult(FlowResult):
+    """Of a text-to-image pipeline, whose weights it borrows."""
+
+    def pipeline(self, **options: Any) -> DiffusionPipeline:
+        """The base pipeline with the tuned LoRA. `options` are those of its `to`."""
+        return self._served.flow.tuned(self._path("policy.h5")).to(**options)  # type: ignore[attr-defined]

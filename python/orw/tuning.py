@@ -2,7 +2,7 @@
 from __future__ import annotations
 
 import os
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from typing import Any, overload
 
 import pandas as pd
@@ -20,7 +20,8 @@ __all__ = ["TuneError", "TuneResult", "tune"]
 def tune(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable[..., object] | str, calls: int | None = None, *,
          out: str | os.PathLike[str] = "results/tune", minimise: bool = False, alpha: float | None = None, control: bool = False,
          seed: int = 1, jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
-         keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None) -> TuneResult: ...
+         keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None, prompts: Iterable[str] | None = None,
+         height: int | None = None, width: int | None = None, guidance_scale: float | None = None, rank: int | None = None) -> TuneResult: ...
 
 
 @overload
@@ -39,6 +40,8 @@ def tune(*arguments: Any, **options: Any) -> TuneResult | pd.DataFrame:
         `reward` returns a number for each image of a batch. Annotate its parameter with torch.Tensor for [N, C, H, W] from 0 to 1,
         or with list[PIL.Image.Image]; otherwise it gets a NumPy array [N, H, W, C] from -1 to 1. A text names a reward of `orw tune`.
         `control=True` repeats the run without the reward.
+        A text-to-image pipeline needs `prompts`, and trains LoRA of `rank` 16. `height`, `width` and `guidance_scale` default to its own.
+        The reward gets each picture's prompt in a parameter `captions`.
 
     tune(frame, function, calls=500, *, out="results/tune", ...) returns all scored designs, best first, with a column `reward`.
         `function` gets a table of designs like the rows of `frame`, and returns a number for each.

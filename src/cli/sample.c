@@ -50,7 +50,8 @@ static const char usage[] =
     "  --decoder FILE  latents become images: the decoder that orw import found beside the model\n"
     "  --precision P   bf16: operands of its products are rounded to bfloat16 (default f32)\n"
     "  --base FILE     the model that a file of adapters belongs to, where it is no longer where that file says\n"
-    "  --flow FILE.py  the PyTorch model that a policy has the tuned weights of; it may also stand for MODEL.h5\n"
+    "  --flow FILE.py  the PyTorch model, or pipeline's folder, that a policy has the tuned weights of; it may also\n"
+    "                  stand for MODEL.h5\n"
     "  --decimal-comma NAME.csv gets decimal commas and semicolons, NAME.tsv decimal commas\n"
     "Without --prompt, and without --label for --prompts, the condition is the empty one.\n";
 
@@ -173,6 +174,10 @@ static orw_status read_prompt(const request *asked, const models *m, int *tokens
         *tokens = m->row;
         return ORW_OK;
     }
+    if (orw_network_is_torch(network)) { /* it has no other */
+        *tokens = 0;
+        return ORW_OK;
+    }
     if (orw_network_condition_width(network) == 1) return find_class(asked, m->about, tokens);
     if (orw_network_condition_width(network) != ORW_CAPTION_TOKENS || nouns < 1)
         return orw_error(ORW_ERR_INPUT, "--prompt: %s holds a %s that takes no captions of the suite", asked->model,
@@ -273,8 +278,9 @@ static orw_status draw(const request *asked, const orw_field *field, const orw_s
     orw_status status = ORW_OK;
     ORW_CALL(orw_tape_create(&tape));
     orw_progress_begin(&progress, "sample", 0, asked->count);
-    for (int first = 0; first < asked->count && status == ORW_OK; first += BATCH) {
-        int left = asked->count - first, batch = left < BATCH && solver->kind != ORW_ADAPTIVE ? left : BATCH;
+    const int most = orw_network_is_torch(field->network) && D >= 1 << 14 ? 4 : BATCH; /* for the memory of a GPU */
+    for (int first = 0; first < asked->count && status == ORW_OK; first += most) {
+        int left = asked->count - first, batch = left < most && solver->kind != ORW_ADAPTIVE ? left : most;
         float *some = x + (size_t)first * D;
         for (int i = 0; i < batch; i++) {
             orw_stream stream = orw_stream_open((uint64_t)asked->seed, ORW_PURPOSE_EVALUATE, 0, (uint32_t)(first + i));
@@ -283,7 +289,7 @@ static orw_status draw(const request *asked, const orw_field *field, const orw_s
         status = orw_solve(field, tape, solver, batch, some, conditions ? conditions + (size_t)first * width : NULL,
                            evaluations);
         if (status == ORW_OK) status = check_finite(asked, first, left < batch ? left : batch, D, some);
-        orw_progress_update(&progress, left < BATCH ? asked->count : first + batch, "");
+        orw_progress_update(&progress, left < most ? asked->count : first + batch, "");
     }
     orw_progress_end(&progress);
     orw_tape_destroy(&tape);
@@ -334,21 +340,34 @@ static orw_status open_decoder(const request *asked, models *m) {
     return orw_blame(asked->decoder, orw_decoder_fits(decoder_of(m), m->flow.network));
 }
 
+/* A model in PyTorch gets --prompt as its only condition, or else those of the policy. */
+static orw_status choose_torch_prompts(const request *asked, const orw_dictionary *about) {
+    ORW_LOCAL(orw_free) const char **names = NULL;
+    int count;
+    if (asked->prompts) return orw_error(ORW_ERR_INPUT, "--prompts: found with a model in PyTorch, expected --prompt");
+    if (asked->prompt && !*asked->prompt) return orw_error(ORW_ERR_INPUT, "--prompt: empty, expected a text");
+    if (asked->prompt) return orw_torch_use_prompts(1, &asked->prompt);
+    ORW_CALL(orw_classes_names(about, &names, &count));
+    return orw_torch_use_prompts(count, names);
+}
+
 static orw_status open_models(const request *asked, models *m) {
     orw_type precision;
+    ORW_CALL(orw_dictionary_create(&m->about));
+    if (orw_is_torch_source(asked->model)) ORW_CALL(choose_torch_prompts(asked, m->about));
     ORW_CALL(orw_model_load_on(asked->model, asked->base, &m->flow.network, &m->flow.values, m->digest));
     if (asked->flow && (!orw_network_is_torch(m->flow.network) || !orw_is_torch_source(asked->flow)))
         return orw_error(ORW_ERR_INPUT, "--flow: found %s beside a %s, expected FILE.py beside a policy of PyTorch",
                          asked->flow, orw_network_kind(m->flow.network));
-    if (asked->flow) ORW_CALL(orw_torch_open(asked->flow));
     if (!orw_type_find(asked->precision, &precision))
         return orw_error(ORW_ERR_INPUT, "--precision: '%s', expected f32 or bf16", asked->precision);
     orw_network_round(m->flow.network, precision);
     if (!orw_network_flows(m->flow.network))
         return orw_error(ORW_ERR_INPUT, "%s: holds a %s, expected a flow model", asked->model,
                          orw_network_kind(m->flow.network));
-    ORW_CALL(orw_dictionary_create(&m->about));
     ORW_CALL(orw_run_file_provenance(asked->model, m->about));
+    if (asked->flow) ORW_CALL(choose_torch_prompts(asked, m->about));
+    if (asked->flow) ORW_CALL(orw_torch_provenance(asked->flow, m->about));
     return asked->decoder ? open_decoder(asked, m) : ORW_OK;
 }
 

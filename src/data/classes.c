@@ -1,5 +1,6 @@
 /* classes.c - what classes are called, as provenance tells it: data.classes, "cat|dog". A digest stands for a list that
- * an attribute has no room for, or of which a name has the sign in it that parts them. */
+ * an attribute has no room for, or of which a name has the sign in it that parts them. The names of a
+ * flow in PyTorch have a unit separator in place of that sign. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -31,13 +32,17 @@ orw_status orw_classes_names(const orw_dictionary *about, const char ***names, i
     const char *list = orw_dictionary_get(about, "data.classes");
     *names = NULL;
     *count = 0;
-    if (!list || strstr(list, ", sha256 ")) return ORW_OK;
+    if (!list || strstr(list, ", sha256 ") == list + strspn(list, "0123456789")) return ORW_OK;
     int found = 1;
     for (const char *at = list; *at; at++) found += *at == '|';
     *names = malloc((size_t)found * sizeof **names + strlen(list) + 1);
     if (!*names) return orw_error(ORW_ERR_SYSTEM, "no memory for the names of %d classes", found);
     char *rest = strcpy((char *)(*names + found), list);
-    while (*count < found) (*names)[(*count)++] = strsep(&rest, "|");
+    while (*count < found) {
+        char *name = strsep(&rest, "|");
+        (*names)[(*count)++] = name;
+        while ((name = strchr(name, '\x1f'))) *name = '|';
+    }
     return ORW_OK;
 }
 

@@ -149,6 +149,7 @@ static orw_status locate(const orw_config *config, const char *key, char *path, 
     if (orw_is_torch_source(name) && orw_config_has(config, "python.interpreter") &&
         strcmp(orw_config_text(config, "python.interpreter"), "python3") != 0)
         orw_torch_use_interpreter(orw_config_text(config, "python.interpreter"));
+    if (orw_is_torch_source(name)) ORW_CALL(orw_prompted_tell_torch(orw_prompted_text(config)));
     const bool bare = orw_model_is_bare_name(name); /* then it is a name, whatever lies in the working directory */
     if ((bare ? orw_model_by_name : orw_model_locate)(name, found) != ORW_OK) {
         snprintf(reason, sizeof reason, "%s", orw_error_text());

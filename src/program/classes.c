@@ -137,7 +137,10 @@ static orw_status depend_on_classes(orw_experiment *self) {
 static orw_status tell_classes(const orw_program *program, const orw_classes *own, const orw_dictionary *given) {
     const bool always =
         given ? orw_always_conditioned(given) : orw_config_real(program->config, "pretrain.condition_dropout") == 0;
-    if (own->texts) ORW_CALL(orw_classes_tell(own->classes, own->texts, program->about));
+    if (own->texts && strcmp(orw_config_text(program->config, "data.set"), "none") == 0)
+        ORW_CALL(orw_dictionary_set(program->about, "data.classes", "%s", orw_dictionary_get(given, "data.classes")));
+    else if (own->texts)
+        ORW_CALL(orw_classes_tell(own->classes, own->texts, program->about));
     ORW_CALL(tell_shown(own, program->about));
     if (orw_prompted_is_asked(program->config)) /* sheets of samples get a column for each */
         ORW_CALL(orw_dictionary_set(program->about, "prompts.count", "%d", own->shown));

@@ -12,7 +12,7 @@
 #include "orw/private/context.h"
 #include "orw/private/score_cache.h"
 
-enum { MOST_FILES = 96, LONGEST_CAPTION = 1024 };
+enum { MOST_FILES = 96, LONGEST_CAPTION = 1 << 16 };
 enum { TRIED = 2 }; /* images at first: one number for all of them is not enough */
 
 /* A process asks for a file several times, and weights take long to read. */
@@ -100,11 +100,11 @@ orw_status orw_reward_captions(const orw_reward_host *host, const orw_scored *sa
     *texts = NULL;
     if (!host->caption || !samples->conditions) return ORW_OK;
     if (host->condition_width < 1) return orw_error(ORW_ERR_INTERNAL, "captions of conditions without a width");
-    *texts = malloc((size_t)samples->count * LONGEST_CAPTION);
-    if (!*texts) return orw_error(ORW_ERR_SYSTEM, "no memory for %d captions", samples->count);
-    char *at = *texts;
-    for (int i = 0; i < samples->count; i++, at += strlen(at) + 1) {
-        const int *condition = samples->conditions + (size_t)i * (size_t)host->condition_width;
+    for (size_t i = 0, used = 0; i < (size_t)samples->count; i++, used += strlen(*texts + used) + 1) {
+        char *grown = realloc(*texts, used + LONGEST_CAPTION);
+        if (!grown) return orw_error(ORW_ERR_SYSTEM, "no memory for %d captions", samples->count);
+        char *at = (*texts = grown) + used;
+        const int *condition = samples->conditions + i * (size_t)host->condition_width;
         ORW_CALL(host->caption(host->context, condition, at, LONGEST_CAPTION));
         for (char *c = at; *c; c++)
             if ((unsigned char)*c < 0x20) *c = ' ';

@@ -104,7 +104,7 @@ def reward(images):
                 shutil.copy(path, Path("cache", path.relative_to(MODEL)))
             return "cache"
 
-        hub = types.SimpleNamespace(snapshot_download=snapshot_download, __spec__=True)
+        hub = types.SimpleNamespace(snapshot_download=snapshot_download, try_to_load_from_cache=lambda *_: None, __spec__=True)
         with mock.patch.dict(sys.modules, huggingface_hub=hub):
             self.assertIn("mean reward", orw.tune(model="someone/tiny", reward="brightness", out="hub", jobs=1, quiet=True, settings=TINY).summary)
             self.assertRaisesRegex(orw.TuneError, "someone/else.*404", orw.tune, "someone/else", "brightness")

@@ -54,8 +54,9 @@ static bool begins_with(const char *path, const char *start) {
 }
 
 static const char *files_written(const tune_settings *settings) {
-    return settings->table ? "tune.conf|policy.h5|samples.h5|best.csv|" REPORT_FILES
-                           : "tune.conf|policy.h5|samples.h5|before-after.png|" REPORT_FILES;
+    return settings->table  ? "tune.conf|policy.h5|samples.h5|best.csv|" REPORT_FILES
+           : settings->lora ? "tune.conf|policy.h5|samples.h5|before-after.png|" TUNE_LORA "|" REPORT_FILES
+                            : "tune.conf|policy.h5|samples.h5|before-after.png|" REPORT_FILES;
 }
 
 /* The real path of something whose last components may not exist yet. */

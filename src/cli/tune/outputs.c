@@ -6,6 +6,7 @@
 #include "orw/private/copy.h"
 #include "orw/private/driver.h"
 #include "orw/private/shell.h"
+#include "orw/private/torch.h"
 #include "tune.h"
 
 #define RUN_ORW(run, ...) orw_jobs_capture((const char *const[]){(run)->orw, __VA_ARGS__, NULL}, NULL)
@@ -35,6 +36,13 @@ static int write_images(const char *out, const tune_settings *settings, tune_run
     return status != 0 ? status : orw_tune_judge_quality(settings, run);
 }
 
+static orw_status write_lora(const char *out, const tune_settings *settings) {
+    const orw_status status = orw_torch_save_lora(orw_dictionary_get(settings->keys, "base.init"),
+                                                  ORW_FORMAT("%s/policy.h5", out), ORW_FORMAT("%s/" TUNE_LORA, out));
+    orw_torch_close();
+    return status;
+}
+
 static bool is_on_path(const char *program) {
     for (const char *at = getenv("PATH"); at && *at; at += strcspn(at, ":"), at += *at == ':')
         if (access(ORW_FORMAT("%.*s/%s", (int)strcspn(at, ":"), at, program), X_OK) == 0) return true;
@@ -47,6 +55,7 @@ int orw_tune_write_outputs(const tune_request *request, const tune_settings *set
         status = settings->table ? write_designs(request->out, run) : write_images(request->out, settings, run);
     if (status == 0) status = orw_cli_status(orw_tune_save_summary(request, settings, run));
     if (status == 0) status = orw_tune_write_pipeline(request->out, settings, run);
+    if (status == 0 && settings->lora) status = orw_cli_status(write_lora(request->out, settings));
     if (status != 0) return status;
     status = RUN_ORW(run, "report", request->out, "--quiet");
     if (status == ORW_EXIT_STOPPED) return status;

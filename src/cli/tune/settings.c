@@ -12,6 +12,7 @@
 #include "orw/named.h"
 #include "orw/pipeline.h"
 #include "orw/private/blend.h"
+#include "orw/private/prompted.h"
 #include "orw/private/redact.h"
 #include "orw/private/space.h"
 #include "orw/private/torch.h"
@@ -71,10 +72,13 @@ static orw_status start_from_torch(const tune_request *request, const orw_dictio
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     double operations = 0, rate = 0;
     orw_torch_use_interpreter(orw_dictionary_get(given, "python.interpreter"));
+    const char *prompts = orw_dictionary_get(given, "base.prompts");
+    ORW_CALL(orw_prompted_tell_torch(prompts ? prompts : ""));
     ORW_CALL(orw_model_load(request->source, &network, &values, NULL));
     ORW_CALL(orw_dictionary_create(&about));
     ORW_CALL(orw_torch_provenance(request->source, about));
     ORW_CALL(orw_dictionary_real(about, "torch.operations", 0, &operations));
+    settings->lora = orw_dictionary_get(about, "torch.lora");
     orw_log("engine: %s runs the model", orw_dictionary_get(about, "torch"));
     ORW_CALL(read_defaults(operations < 1e7 ? TORCH : operations < 2e9 ? TORCH_MEDIUM : TORCH_LARGE, settings));
     if (!orw_dictionary_get(given, "finetune.rate")) {
@@ -82,7 +86,8 @@ static orw_status start_from_torch(const tune_request *request, const orw_dictio
         ORW_CALL(set_rate(request->out, rate, settings->keys));
     }
     orw_torch_close(); /* the ranks need its memory */
-    return orw_dictionary_set(settings->keys, "base.init", "%s", request->source);
+    return orw_dictionary_set(settings->keys, "base.init", "%s%s", orw_model_is_bare_name(request->source) ? "./" : "",
+                              request->source);
 }
 
 static orw_status start_from_model(const tune_request *request, const orw_dictionary *given, const char *path,
@@ -129,8 +134,7 @@ static orw_status check_imported(const char *source, const char *path) {
                          source);
     if (orw_is_pipeline(path) || !*orw_pipeline_class(path, class)) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,
-                     "%s: found a %s, expected a pipeline with one UNet2DModel; for Stable Diffusion 3 there are `orw "
-                     "import` and the driver sd3",
+                     "%s: found a %s, expected a pipeline with one UNet2DModel, or a whole one with its text encoder",
                      source, class);
 }
 
@@ -151,6 +155,9 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
                          "%s: no such file or model; expected a table, a folder of pictures, a model file or a name "
                          "such as digits-latent",
                          source);
+    if (orw_is_torch_source(path))
+        return orw_error(ORW_ERR_INPUT, "%s: found the name of a text-to-image pipeline, expected its folder, %s",
+                         source, path);
     ORW_CALL(check_imported(source, path));
     if (ends_with(path, ".h5") || orw_cli_is_folder(path)) return start_from_model(request, given, path, settings);
     return start_from_data("table", source, settings);
@@ -357,6 +364,7 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_dictionary_create(&settings->keys));
     ORW_CALL(orw_dictionary_create(&given));
     ORW_CALL(orw_tune_assign_keys(&request->set, given));
+    if (request->prompts) ORW_CALL(orw_tune_read_prompts(request->prompts, given));
     ORW_CALL(find_earlier_run(request, given, &settings->earlier_defaults));
     ORW_CALL(set_source(request, given, settings));
     ORW_CALL(set_reward(request, settings->keys));

@@ -204,5 +204,6 @@ orw_status orw_tune_print_summary(const tune_request *request, const tune_settin
            run->reported ? ", samples.h5 and report.html" : " and samples.h5");
     if (run->exported)
         printf("%-15s%s/" TUNE_PIPELINE " opens with DiffusionPipeline.from_pretrained\n", "", request->out);
+    if (settings->lora) printf("%-15s%s/" TUNE_LORA " opens with load_lora_weights\n", "", request->out);
     return ORW_OK;
 }

@@ -26,6 +26,7 @@ static const char usage[] =
     "  --calls N            score at most N samples (default: depends on the model, and is printed)\n"
     "  --minimise           a smaller reward is better\n"
     "  --text TEXT          in place of REWARD: what the pictures should show, as SigLIP judges it\n"
+    "  --prompts FILE       a prompt a line: samples are drawn under them in turn, and the reward gets each one's\n"
     "  --alpha A            a fixed strength of the regulariser; a larger one stays nearer the base model\n"
     "  --seed S             the seed of fine-tuning (default 1)\n"
     "  --fix CONSTRAINT     fix or bound a column: age=28, cement=200..400, 'water<=180'; may be repeated\n"
@@ -54,7 +55,8 @@ static void close_file(FILE **file) {
 }
 
 /* The output of `orw run --plan --cost`. The keys go on its command line, since nothing is written before they are
- * known to be valid. A list of many columns, which is too long for an argument, goes into a file in memory. */
+ * known to be valid. A list of prompts or of many columns, which may be too long for an argument, goes into a file in
+ * memory. */
 static int ask_for_plan(const tune_request *request, const tune_settings *settings, const tune_run *run,
                         char **answer) {
     enum { FIXED = 7 };
@@ -70,7 +72,8 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
     for (int i = 0; i < keys; i++) {
         const char *key, *value;
         orw_dictionary_at(settings->keys, i, &key, &value);
-        if (settings->table && strlen(value) > ORW_OUTPUT && orw_is_choice("data.types|data.fix", key)) {
+        if (strcmp(key, "base.prompts") == 0 ||
+            (settings->table && strlen(value) > ORW_OUTPUT && orw_is_choice("data.types|data.fix", key))) {
             orw_tune_print_key(lists, key, value);
             command[2] = with_lists;
         } else {
@@ -252,6 +255,7 @@ int orw_cli_tune(int argc, char **argv) {
                                       {"--minimise", ORW_CLI_SWITCH, &request.minimise, 0, 0},
                                       {"--minimize", ORW_CLI_SWITCH, &request.minimise, 0, 0},
                                       {"--text", ORW_CLI_TEXT, &request.text, 0, 0},
+                                      {"--prompts", ORW_CLI_TEXT, &request.prompts, 0, 0},
                                       {"--alpha", ORW_CLI_TEXT, &request.alpha, 0, 0},
                                       {"--seed", ORW_CLI_TEXT, &request.seed, 0, 0},
                                       {"--fix", ORW_CLI_TEXTS, &request.fix, 0, 0},

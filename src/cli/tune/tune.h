@@ -7,17 +7,18 @@
 #include "orw/private/call_limit.h"
 #include "orw/private/cost.h"
 
-#define TUNE_HEADING  "# `orw tune` writes this file" /* begins tune.conf */
-#define TUNE_LOCK     ".tune.lock"                    /* in --out; orw.tune takes it too */
-#define TUNE_PIPELINE "pipeline"                      /* in --out: the folder for diffusers */
-#define TUNE_SUMMARY  "../../summary.txt"             /* from a run's folder */
+#define TUNE_HEADING  "# `orw tune` writes this file"    /* begins tune.conf */
+#define TUNE_LOCK     ".tune.lock"                       /* in --out; orw.tune takes it too */
+#define TUNE_PIPELINE "pipeline"                         /* in --out: the folder for diffusers */
+#define TUNE_LORA     "pytorch_lora_weights.safetensors" /* in --out; load_lora_weights looks for this name */
+#define TUNE_SUMMARY  "../../summary.txt"                /* from a run's folder */
 /* A line of tune.conf. Folders without it were begun by 0.4.0, and keep its defaults. */
 #define TUNE_DEFAULTS "# The defaults are those of version 0.5."
 
 /* The command line. Texts that were not given are NULL. */
 typedef struct tune_request {
     const char *source, *reward, *out;
-    const char *text, *alpha, *seed, *scores;
+    const char *text, *prompts, *alpha, *seed, *scores;
     orw_cli_texts set, fix, types, drop;
     int calls; /* 0: the default */
     int jobs;
@@ -30,6 +31,7 @@ typedef struct tune_settings {
     char defaults[ORW_FORMATTED]; /* the file that they start from */
     bool table;                   /* the samples are designs */
     bool diffusion;               /* the base model is one of diffusers */
+    bool lora;                    /* it is a text-to-image pipeline */
     bool earlier_defaults;        /* those of 0.4.0 */
     const char *length_key;       /* the one key that a larger budget changes */
     long calls;                   /* of the reward, at most, in a run that is not interrupted */
@@ -52,6 +54,9 @@ typedef struct tune_run {
 
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings);
+
+/* prompts.c: the lines of --prompts as the value of base.prompts, each once. */
+orw_status orw_tune_read_prompts(const char *path, orw_dictionary *keys);
 
 /* rate.c: for finetune.rate, from a few passes of the network. */
 orw_status orw_tune_choose_rate(const orw_network *network, float *values, double *rate);

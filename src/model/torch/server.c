@@ -14,7 +14,7 @@
 #include "orw/private/child.h"
 #include "orw/private/torch.h"
 
-enum { DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE };
+enum { DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE, SAVE_LORA };
 enum { SLOTS = 3 }; /* vectors of weights that the server holds: those of v, v_old and v_ref */
 
 typedef struct request {
@@ -37,6 +37,7 @@ static struct server {
     size_t P;
     shared weights; /* [SLOTS + 1, P]; the last is for gradients, and for the source's own values */
     shared arrays;  /* t[count], conditions[count], and then an argument or its result */
+    char *prompts;  /* for the next source, as `list` makes them; NULL: none */
     const float *owner[SLOTS];
     uint64_t used[SLOTS], clock;
 } self = {.weights.file = -1, .arrays.file = -1};
@@ -71,6 +72,27 @@ static orw_status reserve(shared *memory, size_t bytes) {
     return ORW_OK;
 }
 
+/* Texts, each with its NUL, and then an empty one. The caller frees them. NULL: no memory. */
+static char *list(int count, const char *const *texts) {
+    size_t bytes = 1;
+    for (int i = 0; i < count; i++) bytes += strlen(texts[i]) + 1;
+    char *all = calloc(bytes, 1), *at = all;
+    for (int i = 0; i < count && all; i++) at = stpcpy(at, texts[i]) + 1;
+    return all;
+}
+
+static size_t size_of_list(const char *all) {
+    const char *at = all;
+    while (*at) at += strlen(at) + 1;
+    return (size_t)(at - all) + 1;
+}
+
+static orw_status put_list(const char *all) {
+    ORW_CALL(reserve(&self.arrays, size_of_list(all) + sizeof(float)));
+    memcpy(self.arrays.data, all, size_of_list(all));
+    return ORW_OK;
+}
+
 /* ---------------------------------------------------------------- the process ----------------------------------- */
 
 void orw_torch_close(void) {
@@ -80,7 +102,7 @@ void orw_torch_close(void) {
         unmap(*memory);
         if ((*memory)->file >= 0) close((*memory)->file);
     }
-    self = (struct server){.weights.file = -1, .arrays.file = -1};
+    self = (struct server){.weights.file = -1, .arrays.file = -1, .prompts = self.prompts};
 }
 
 /* A pass may take any time. */
@@ -101,6 +123,16 @@ void orw_torch_use_interpreter(const char *python) {
     if (python) setenv("ORW_PYTHON", orw_home_expand(python), 1);
 }
 
+orw_status orw_torch_use_prompts(int count, const char *const *prompts) {
+    char *all = list(count, prompts);
+    if (!all) return orw_error(ORW_ERR_SYSTEM, "no memory for %d prompts", count);
+    const char *earlier = self.prompts ? self.prompts : "";
+    if (size_of_list(all) != size_of_list(earlier) || memcmp(all, earlier, size_of_list(all)) != 0) orw_torch_close();
+    free(self.prompts);
+    self.prompts = all;
+    return ORW_OK;
+}
+
 static orw_status start_server(void) {
     char *python = getenv("ORW_PYTHON"), *package = ORW_FORMAT("%s/python", orw_source_directory());
     char *words[] = {"/usr/bin/env",
@@ -116,6 +148,7 @@ static orw_status start_server(void) {
     const char *caller = orw_child_caller(self.source);
     ORW_CALL(create_shared(&self.weights));
     ORW_CALL(create_shared(&self.arrays));
+    ORW_CALL(put_list(self.prompts ? self.prompts : ""));
     return orw_child_start(
         &(orw_child_command){.name = self.name, .words = words + (caller ? FIRST_OWN : 0), .caller = caller},
         &self.child);
@@ -162,6 +195,14 @@ orw_status orw_server_base_values(float *values) {
     ORW_CALL(ask((request){.operation = DESCRIBE}));
     memcpy(values, self.weights.data + SLOTS * self.P, self.P * sizeof *values);
     return ORW_OK;
+}
+
+orw_status orw_torch_save_lora(const char *source, const char *policy, const char *file) {
+    ORW_LOCAL(orw_free) char *paths = list(2, (const char *const[]){policy, file});
+    if (!paths) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", file);
+    ORW_CALL(orw_torch_open(source));
+    ORW_CALL(put_list(paths));
+    return ask((request){.operation = SAVE_LORA});
 }
 
 /* A vector keeps its slot, and a new one takes the slot that has rested longest. Comparing costs a small part of any

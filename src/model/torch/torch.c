@@ -4,11 +4,14 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "../schedule.h"
 #include "orw/diffusion.h"
+#include "orw/home.h"
 #include "orw/local.h"
 #include "orw/private/external.h"
+#include "orw/textfile.h"
 #include "server.h"
 
 /* `frozen` is a digest of what stays in PyTorch and of the flat vector's layout, and `code` one of the flow's code and
@@ -138,10 +141,17 @@ bool orw_network_is_torch(const orw_network *network) {
 
 /* ---------------------------------------------------------------- sources --------------------------------------- */
 
+static bool has_text_encoder(const char *folder) {
+    const char *path = ORW_FORMAT("%s/model_index.json", orw_home_expand(folder));
+    ORW_LOCAL(orw_free) char *index = NULL;
+    return access(path, R_OK) == 0 && orw_text_read(path, 1 << 20, &index) == ORW_OK &&
+           strstr(index, "\"text_encoder\"");
+}
+
 bool orw_is_torch_source(const char *text) {
     const char *colon = strrchr(text, ':');
     const size_t length = colon && !strchr(colon, '/') ? (size_t)(colon - text) : strlen(text);
-    return length > 3 && strncmp(text + length - 3, ".py", 3) == 0;
+    return (length > 3 && strncmp(text + length - 3, ".py", 3) == 0) || has_text_encoder(text);
 }
 
 orw_status orw_torch_create(const char *source, orw_network **network, float **values) {

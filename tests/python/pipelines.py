@@ -1,0 +1,118 @@
+"""Text-to-image pipelines (pipelines.t)."""
+from __future__ import annotations
+
+import json
+import os
+import tempfile
+import unittest
+from pathlib import Path
+from typing import Any
+from unittest import mock
+
+import numpy as np
+import tiny_pipelines
+import torch
+
+import orw
+from orw.caller import Caller
+from orw.inputs import FLOW, write_flow
+from orw.pipelines import PipelineFlow
+from orw.program import Program
+from orw.prompts import clean, with_prompts
+from orw.served_flow import ServedFlow
+
+SIZE = {"height": 16, "width": 8}
+PROMPTS = ["a cat", "two dogs"]
+
+
+def draw(pipeline: Any, prompts: list[str], **options: Any) -> Any:
+    pipeline.set_progress_bar_config(disable=True)
+    for part in pipeline.components.values():
+        getattr(part, "eval", str)()
+    return pipeline(prompts, output_type="pt", **options).images
+
+
+class Adapters(unittest.TestCase):
+    def check_flow_matching(self, pipeline: Any, sigmas: Any = None, **options: Any) -> None:
+        """The program's Euler steps against the pipeline's, from the noise of the program's first pass."""
+        served = ServedFlow(pipeline, PROMPTS, **SIZE, **options)
+        served.flow.forward = spy = mock.Mock(wraps=served.flow.forward)
+        with tempfile.TemporaryDirectory() as scratch, Caller({FLOW: served}, False, True) as caller:
+            Program.find().run(["sample", write_flow(Path(scratch)), f"{scratch}/drawn.h5", "--count=2", "--solver=euler", "--steps=4"], True, caller)
+            ours = orw.samples(f"{scratch}/drawn.h5")["images"]
+        theirs = draw(pipeline, PROMPTS, latents=spy.call_args_list[0].args[2], num_inference_steps=4, **SIZE, **options,
+                      **({} if sigmas is None else {"sigmas": sigmas}))
+        self.assertGreater(theirs.std(), 0.05)
+        np.testing.assert_allclose(ours, 255 * theirs.permute(0, 2, 3, 1), atol=0.6)
+
+    def test_stable_diffusion_3(self) -> None:
+        self.check_flow_matching(tiny_pipelines.stable_diffusion_3())
+        self.check_flow_matching(tiny_pipelines.stable_diffusion_3(), guidance_scale=1)
+
+    def test_flux(self) -> None:
+        """The program spaces its times as Stable Diffusion 3 does, down to a shifted 0.001."""
+        self.check_flow_matching(tiny_pipelines.flux(), np.linspace(1, 0.0016, 4))
+
+    def test_stable_diffusion(self) -> None:
+        """The program's times are not the scheduler's, so the scheduler takes the steps."""
+        pipeline = tiny_pipelines.stable_diffusion()
+        served = ServedFlow(pipeline, PROMPTS, **SIZE)
+        flow, x = served.flow, torch.randn(2, 4, 8, 4)
+        theirs = draw(pipeline, PROMPTS, latents=x, num_inference_steps=4, **SIZE)
+        with torch.no_grad():
+            for t in pipeline.scheduler.timesteps:
+                x = pipeline.scheduler.step(flow.predict(t.float().repeat(2), x, torch.arange(2), flow.like()), t, x).prev_sample
+            np.testing.assert_allclose(flow.decoder(x).clamp(-1, 1) / 2 + 0.5, theirs, atol=1e-4)
+        self.assertEqual([served.description[key] for key in ("beta_schedule", "beta_end", "clip_sample")], ["scaled_linear", "0.012", "false"])
+
+    def test_weights_are_shared_and_left_alone(self) -> None:
+        pipeline = tiny_pipelines.stable_diffusion_3().to(torch.bfloat16)
+        before, state = {name: value.data_ptr() for name, value in pipeline.transformer.named_parameters()}, torch.get_rng_state()
+        flow = ServedFlow(pipeline, PROMPTS, rank=2).flow
+        self.assertEqual({value.data_ptr() for value in flow.network.parameters() if not value.requires_grad}, set(before.values()))
+        self.assertEqual({(value.dtype, min(value.shape)) for value in flow.trained().values()}, {(torch.float32, 2)})
+        self.assertEqual({name: value.data_ptr() for name, value in pipeline.transformer.named_parameters() if value.requires_grad}, before)
+        self.assertTrue(pipeline.transformer.training and not pipeline.vae.use_slicing and torch.equal(state, torch.get_rng_state()))
+
+    def test_what_makes_a_run_stale(self) -> None:
+        def code(pipeline: Any, prompts: list[str] = PROMPTS, **options: Any) -> object:
+            return ServedFlow(pipeline, prompts, **options).description["code"]
+
+        pipeline = tiny_pipelines.stable_diffusion()
+        codes = [code(pipeline), code(pipeline, ["a cat", "a dog"]), code(pipeline, guidance_scale=2)]
+        self.assertEqual(codes[0], code(tiny_pipelines.stable_diffusion()))
+        next(pipeline.text_encoder.parameters()).data += 1
+        self.assertEqual(len({*codes, code(pipeline)}), 4)
+
+
+class Refusals(unittest.TestCase):
+    def test_prompts(self) -> None:
+        self.assertEqual(clean([" a | b\r\n", "", "猫\tx", "a | b"]), ["a | b", "猫 x"])
+        pipeline = tiny_pipelines.stable_diffusion()
+        for prompts, cause in ((None, "without prompts"), ("a cat", "a list"), ([" "], "found none"), ([float("nan")], "nan"), (["a" * 60001], "bytes")):
+            self.assertRaisesRegex(orw.TuneError, cause, orw.tune, pipeline, "brightness", prompts=prompts)
+
+    def test_options(self) -> None:
+        pipeline = tiny_pipelines.stable_diffusion()
+        for name, value in (("height", 15), ("rank", 0), ("guidance_scale", "7")):
+            self.assertRaisesRegex(orw.TuneError, name, orw.tune, pipeline, "brightness", prompts=PROMPTS, **{name: value})
+        self.assertRaisesRegex(TypeError, "rank", orw.tune, "digits-latent", "brightness", rank=4)
+        self.assertRaisesRegex(orw.TuneError, "fuse_lora", orw.tune, PipelineFlow(pipeline).adapter.pipeline, "brightness", prompts=PROMPTS)
+
+    def test_another_class_before_any_weights(self) -> None:
+        os.mkdir("xl")
+        Path("xl/model_index.json").write_text(json.dumps({"_class_name": "StableDiffusionXLPipeline", "text_encoder": ["transformers", "CLIPTextModel"]}))
+        with mock.patch("huggingface_hub.snapshot_download", return_value=os.path.abspath("xl")) as download, \
+                mock.patch("huggingface_hub.try_to_load_from_cache", lambda _, name: f"xl/{name}" if download.called else None):
+            for model in ("xl", "someone/xl"):
+                self.assertRaisesRegex(orw.TuneError, "StableDiffusionXLPipeline.*FluxPipeline", orw.tune, model, "brightness", prompts=PROMPTS)
+        self.assertTrue(all(name.endswith(".json") for call in download.call_args_list for name in call.kwargs["allow_patterns"]))
+
+    def test_named_conditions(self) -> None:
+        flow = orw.Flow(torch.nn.Linear(1, 1), 1, conditions=["a", "b", "c"], forward=lambda _, t, x, labels: labels)
+        chosen = with_prompts(flow, ["c", "a"])
+        self.assertEqual(chosen.predict(torch.zeros(2), torch.zeros(2, 1), torch.arange(2), flow.like()).tolist(), [2, 0])
+        self.assertRaisesRegex(orw.TuneError, "'d'.*'a', 'b', 'c'", orw.tune, flow, "brightness", prompts=["d"])
+
+
+unittest.main()
