@@ -63,10 +63,11 @@ const char *orw_solver_name(orw_solver_kind kind) {
 
 orw_solver orw_solver_default(const orw_network *network) {
     orw_solver solver = {.kind = ORW_MIDPOINT, .steps = 8, .tolerance = ORW_TOLERANCE, .guidance = 1};
-    if (!orw_network_is_diffusion(network)) return solver;
+    if (!orw_network_has_schedule(network)) return solver;
     solver.kind = ORW_ABM;
     solver.steps = 14;
-    orw_pipeline_clipping(network, &solver.clip, &solver.threshold);
+    if (orw_network_is_diffusion(network) || orw_dictionary_get(orw_network_description(network), ORW_NOTE_SCHEDULER))
+        orw_pipeline_clipping(network, &solver.clip, &solver.threshold);
     return solver;
 }
 

@@ -8,7 +8,6 @@
 #include "pipeline_config.h"
 
 #include <fnmatch.h>
-#include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -150,19 +149,6 @@ static orw_status check_classes(const char *weights, const orw_safetensors *file
     return orw_imported_check_classes(weights, network, about);
 }
 
-static orw_status make_digest(const orw_network *network, const float *values, char text[17]) {
-    uint64_t digest = orw_model_digest_texts(orw_network_description(network));
-    float *torch = orw_model_scratch(network);
-    if (!torch) return ORW_ERR_SYSTEM;
-    for (int i = 0; i < orw_network_parameter_count(network); i++) {
-        orw_parameter_export(orw_network_parameter(network, i), values, torch);
-        digest = orw_model_digest_parameter(orw_network_parameter(network, i), torch, digest);
-    }
-    free(torch);
-    snprintf(text, 17, "%016" PRIx64, digest);
-    return ORW_OK;
-}
-
 orw_status orw_pipeline_load_behind(const char *folder, const char *prefix, orw_network **network, float **values,
                                     char digest[17]) {
     char weights[ORW_OUTPUT];
@@ -184,7 +170,7 @@ orw_status orw_pipeline_load_behind(const char *folder, const char *prefix, orw_
     ORW_TRY(status, orw_safetensors_load_network(file, *network, NULL), done);
     ORW_TRY(status, orw_model_take_values(weights, *network, values), done);
     ORW_TRY(status, orw_safetensors_load_network(file, *network, *values), done);
-    if (digest) status = make_digest(*network, *values, digest);
+    if (digest) status = orw_model_digest(*network, *values, digest);
 done:
     return orw_model_finish(status, network, values);
 }

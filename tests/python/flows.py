@@ -1,0 +1,168 @@
+"""Networks of PyTorch under orw.tune and on the command line. Run by flows.t."""
+import copy
+import os
+import re
+import subprocess
+import sys
+import unittest
+from pathlib import Path
+
+import h5py
+import numpy as np
+import torch
+from diffusers import DDPMScheduler, UNet2DModel
+from peft import LoraConfig, get_peft_model
+from torch import nn
+from torch._subclasses import FakeTensorMode
+
+import orw
+from orw.caller import Caller
+from orw.inputs import FLOW, write_flow
+from orw.served_flow import ServedFlow
+
+ORW, PIPELINE = os.environ["ORW"], Path(os.environ["ORW_ROOT"], "tests/diffusion/noise")
+TINY = {"finetune.batch": 16, "finetune.minibatch": 8, "finetune.rounds": 3, "finetune.updates_per_round": 2, "evaluate.count": 8, "solver.steps": 2,
+        "weight.base_samples": 16, "parallel.shards": 2}
+SOURCE = """import os, orw, torch
+class Network(torch.nn.Linear):
+    def forward(self, t, x):
+        if torch.is_grad_enabled() and os.path.exists("crash") and os.path.exists("file/tune/runs/orw-alpha0.5-seed1/checkpoint.h5"):
+            os.abort()
+        return super().forward(torch.cat([x, t[:, None]], 1)).tanh()
+def flow():
+    network = Network(4, 3)
+    network.bias.requires_grad_(False).fill_(0.5)
+    return orw.Flow(network, 3)
+def reward(x):
+    return x[:, 0]
+"""
+
+
+class Gaussian(nn.Module):
+    """The exact flow to N(mean, 0.5^2), which `form` turns into what another kind of network would return."""
+
+    def __init__(self, form=lambda t, x, v: v):
+        super().__init__()
+        self.mean, self.form = nn.Parameter(torch.tensor([[3.0, -20.0, 0.0], [1.0, 2.0, 3.0]])), form
+
+    def forward(self, t, x, shift=0):
+        t, mean = t[:, None, None], self.mean + shift
+        return self.form(t, x, mean + (t / 4 - (1 - t)) / (t * t / 4 + (1 - t) ** 2) * (x - t * mean))
+
+
+def command(flow, *words):
+    """`orw WORDS`, in which MODEL stands for the flow."""
+    with Caller({FLOW: ServedFlow(flow)}, None, True) as caller:
+        return orw.program.Program.find().run([word.replace("MODEL", write_flow(Path("."))) for word in words], True, caller)
+
+
+def draw(flow, *options):
+    command(flow, "sample", "MODEL", "drawn.npy", "--count=6", "--solver=midpoint", "--steps=50", *options)
+    return np.load("drawn.npy")
+
+
+def tune(flow, reward=lambda x: x.reshape(len(x), -1)[:, 0], settings=(), **options):
+    return orw.tune(flow, reward, **{"out": "out", "jobs": 1, "quiet": True, **options}, settings={**TINY, **dict(settings)})
+
+
+def table(run, name):
+    with h5py.File(next(Path(run).glob("*/runs/orw-*/run.h5"))) as file:
+        return {key: values[()] for key, values in file[name].items()}
+
+
+class Flows(unittest.TestCase):
+    def test_each_convention_draws_the_same(self):
+        network = Gaussian()
+        noise = (draw(orw.Flow(network, (2, 3))) - network.mean.detach().numpy()) / 0.5
+        self.assertTrue(0.6 < noise.std() < 1.4 and abs(noise.mean()) < 0.6, noise)
+        expected = network.mean.detach().numpy() + 0.5 * noise
+        for flow in (orw.Flow(network, (2, 3), noise_at=1, time_scale=1000, forward=lambda network, t, x: -network(1 - t / 1000, x)),
+                     orw.Flow(Gaussian(lambda t, x, v: x + (1 - t) * v), (2, 3), predicts="sample"),
+                     orw.Flow(Gaussian(lambda t, x, v: x - t * v), (2, 3), predicts="noise")):
+            np.testing.assert_allclose(draw(flow), expected, atol=0.03)
+        conditioned = orw.Flow(network, (2, 3), conditions={"low": torch.zeros(2, 3), "high": torch.ones(2, 3)}, decoder=lambda x: 2 * x[:, 0])
+        np.testing.assert_allclose(draw(conditioned, "--prompt=high"), 2 * (expected[:, 0] + 1), atol=0.03)
+
+    def test_our_own_unet_gives_the_same_samples_loss_and_gradient(self):
+        flow = orw.Flow(UNet2DModel.from_pretrained(PIPELINE / "unet"), (3, 8, 8), order="xt", pictures=True,
+                        scheduler=DDPMScheduler.from_pretrained(PIPELINE / "scheduler"))
+        Path("parity.conf").write_text("reward = brightness\ndata.set = none\nevaluate.count = 8\nparallel.shards = 2\nsolver.steps = 4\n"
+                                       "[finetune]\nrounds = 3\nbatch = 8\nupdates_per_round = 2\nrate = 1e-3\nblend_until = 0\n"
+                                       "[run.main]\nmethod = orw\nalpha = 0.5\nseed = 1\n")
+        for out, model in (("torch", "MODEL"), ("native", str(PIPELINE))):
+            command(flow, "run", "parity.conf", f"--out={out}", f"--set=base.init={model}")
+        ours, theirs = table("native", "metrics"), table("torch", "metrics")
+        for column in ("reward_mean", "loss_flow", "loss_w2", "gradient_norm"):
+            np.testing.assert_allclose(theirs[column], ours[column], rtol=5e-3, atol=1e-5, err_msg=column)
+
+    def test_any_ranks_and_the_caller_itself_give_the_same_bits(self):
+        torch.manual_seed(0)
+        layers = nn.Sequential(nn.Linear(4, 8), nn.SiLU(), nn.Linear(8, 3))
+        network = get_peft_model(layers, LoraConfig(r=2, target_modules=["0", "2"]))
+        before = copy.deepcopy(network.state_dict())
+        flow = orw.Flow(network, 3, forward=lambda network, t, x: network(torch.cat([x, t[:, None]], 1)))
+        first, *others = (tune(flow, out=f"bits{i}", **options).state_dict() for i, options in enumerate(({}, {"jobs": 2}, {"fork": False})))
+        for other in others:
+            torch.testing.assert_close(other, first, rtol=0, atol=0)
+        torch.testing.assert_close(network.state_dict(), before, rtol=0, atol=0)
+        self.assertTrue(network.training and all(parameter.grad is None for parameter in network.parameters()))
+        self.assertEqual({name for name in first if not first[name].equal(before[name])}, {name for name in first if "lora_" in name})
+
+    def test_bfloat16_learns(self):
+        network = Gaussian().bfloat16()
+        result = tune(orw.Flow(network, (2, 3)), lambda x: x[:, 0, 2], {"finetune.rate": 0.05, "finetune.warmup": 0, "finetune.batch": 64, "finetune.minibatch": 64},
+                      out="half")
+        self.assertEqual(result.state_dict()["mean"].dtype, torch.bfloat16)
+        self.assertGreater(result.state_dict()["mean"][0, 2], 0.05)
+        self.assertEqual(result.sample(5).shape, (5, 2, 3))
+
+    def test_inputs_go_to_the_networks_device(self):
+        with FakeTensorMode():
+            flow = orw.Flow(nn.Bilinear(3, 2, 3, device="meta", dtype=torch.float16), 3, conditions={"a": torch.ones(2)},
+                            forward=lambda network, t, x, condition: network(x * t[:, None], condition))
+            found = flow.predict(torch.ones(4, device="meta"), torch.ones(4, 3, device="meta"), torch.zeros(4, dtype=torch.long), flow.like())
+        self.assertEqual((found.device.type, found.dtype), ("meta", torch.float16))
+
+    def test_mistakes(self):
+        def flow(forward, network=None):
+            return orw.Flow(network or nn.Linear(3, 3), 3, forward=forward)
+
+        for words, wrong in ((r"shape \(2, 1\).*\(2, 3\)", flow(lambda network, t, x: network(x)[:, :1])),
+                             ("NaN", flow(lambda network, t, x: network(x).log())),
+                             ("random", flow(lambda network, t, x: network(x) + torch.rand(3))),
+                             (r"Dropout.*eval\(\)", flow(lambda network, t, x: network(x), nn.Sequential(nn.Linear(3, 3), nn.Dropout()))),
+                             ("requires a gradient", flow(lambda network, t, x: network(x), nn.Linear(3, 3).requires_grad_(False))),
+                             ("no gradient", flow(lambda network, t, x: network(x).detach())),
+                             ("ZeroDivisionError at line", flow(lambda network, t, x: network(x) if len(x) == 2 else 1 / 0))):
+            self.assertRaisesRegex(orw.TuneError, words, tune, wrong, out="wrong")
+        self.assertFalse(Path("wrong/tune").exists())
+
+    def test_a_file_on_the_command_line(self):
+        def run(*words):
+            return subprocess.run([ORW, *words], capture_output=True, text=True, env={**os.environ, "ORW_PYTHON": sys.executable})
+
+        def tune_file():
+            return run("tune", "mine.py", "mine.py", "--out=file", "--jobs=1", "--alpha=0.5", "--set=checkpoint.rounds=1",
+                       f"--set=python.interpreter={sys.executable}", *(f"--set={key}={value}" for key, value in TINY.items()))
+
+        Path("mine.py").write_text(SOURCE)
+        Path("crash").touch()
+        crashed = tune_file()
+        self.assertRegex(crashed.stderr, r"\Aengine: PyTorch")
+        self.assertRegex(f"{crashed.returncode} {crashed.stderr.splitlines()[-1]}", "^2 orw: error: .*mine.py.*signal 6")
+        Path("crash").unlink()
+        self.assertIn("goes on at round", tune_file().stderr)
+        torch.manual_seed(0)
+        namespace = {"__name__": "mine"}
+        exec(SOURCE, namespace)
+        whole = tune(flow := namespace["flow"](), namespace["reward"], out="whole", alpha=0.5)
+        torch.testing.assert_close(flow.state_dict("file/policy.h5"), whole.state_dict(), rtol=0, atol=0)
+
+        self.assertRegex(run("sample", "file/policy.h5", "x.npy").stderr, "--flow")
+        Path("mine.py").write_text(SOURCE.replace("0.5)", "0.25)"))
+        self.assertRegex(run("sample", "file/policy.h5", "x.npy", "--flow=mine.py").stderr, "other frozen weights")
+        Path("mine.py").write_text(SOURCE.replace("tanh", "sin"))
+        self.assertFalse(re.search("main.*complete", run("run", "file/tune.conf", "--out=file", "--plan").stdout))
+
+
+unittest.main()
