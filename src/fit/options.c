@@ -136,6 +136,12 @@ const orw_option orw_finetune_options[] = {
      "under weight.best_of: the first rounds draw from the base model until F has this many samples, and at least "
      "weight.best_of for each prompt. They are learnt from like any others",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"weight.base_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
+     "under weight.best_of: the least effective sample size, as a share of the batch, in rounds that draw from the "
+     "base "
+     "model; they then use neither alpha nor the control variate, and go on for as long as most of them can be "
+     "weighted to the target. That keeps more diversity, and takes more calls; try 0.05. 0: off",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.target_distance", ORW_REAL, "", "0", 0, 1e9, NULL,
      "adjust alpha after each round, between 0.1 and 100 times the run's, so that the velocity distance in training "
      "(loss_w2) approaches this value. 0: off",

@@ -93,7 +93,7 @@ static double next_alpha(const orw_finetune_state *state) {
     const double gain = 0.3, damping = 2, least = 0.1, most = 100; /* the bounds are multiples of the first alpha */
     const double first = state->setup->method->alpha;
     const double target = orw_number_of(state->setup->place->config, "finetune.target_distance");
-    if (target == 0 || state->metrics->rows == 0) return first;
+    if (target == 0 || !(orw_table_get(state->metrics, -1, "alpha") > 0)) return first;
     const double error = distance_error(state->metrics, -1, target);
     const double change = state->metrics->rows > 1 ? error - distance_error(state->metrics, -2, target) : 0;
     const double alpha = orw_table_get(state->metrics, -1, "alpha") * exp(gain * error + damping * change);
@@ -134,7 +134,8 @@ orw_status orw_adapt_and_weigh(orw_finetune_state *state) {
     state->method = *state->setup->method; /* a program may change it between rounds */
     state->method.alpha = next_alpha(state);
     state->method.control_variate = limited_control_variate(state, &state->method);
-    state->target.win_rate = state->target.tempered = NAN; /* a control with equal weights has neither */
+    if (orw_target_base_ess(state) > 0) state->method.alpha = state->method.control_variate = 0; /* nothing drifts */
+    state->target.win_rate = state->target.short_share = NAN; /* a control with equal weights has neither */
     ORW_CALL(orw_comm_agree(state->comm, orw_target_collect(state)));
     ORW_CALL(weigh(state, state->batch));
     return state->pairs ? weigh(state, state->pairs) : ORW_OK; /* these are learnt from, so their tau is logged */
@@ -148,13 +149,12 @@ void orw_adapt_columns(const orw_config *config, orw_column columns[ORW_ADAPT_CO
     columns[0] =
         (orw_column){"tau", "", "exponent of the round's weights F(r)^tau (weight.best_of), mean over prompts"};
     columns[2] = (orw_column){"win_rate", "", "mean F(r): how often the round's samples beat one of the base model"};
-    columns[3] =
-        (orw_column){"tempered", "", "share of the prompts whose weights weight.target_ess keeps off the target"};
+    columns[3] = (orw_column){"short", "", "share of the prompts whose weighted samples fall short of the target"};
 }
 
 void orw_adapt_values(const orw_finetune_state *state, double values[ORW_ADAPT_COLUMNS]) {
     values[0] = state->method.tau;
     values[1] = state->method.alpha;
     values[2] = state->target.win_rate;
-    values[3] = state->target.tempered;
+    values[3] = state->target.short_share;
 }

@@ -188,8 +188,8 @@ typedef struct orw_finetune_state {
     orw_batch *pairs;          /* of samples and prompts (relabel.c), or NULL */
     orw_table *base_rewards;   /* the work's; NULL: there is no weight.best_of */
     struct {
-        double win_rate, tempered;
-    } target; /* the round's columns of these names */
+        double win_rate, short_share;
+    } target; /* the round's columns win_rate and short */
     orw_tape *side;
     int rounds, updates_per_round;
     int64_t round, evaluations; /* rounds made; evaluations of v to draw and to weigh, summed over samples */

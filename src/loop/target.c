@@ -1,7 +1,9 @@
 /* target.c - one sample as good as the best of N samples of the base model. With F the distribution function of the
  * base model's rewards, the best of N has the density q(x) N F(r(x))^(N-1), under which the mean of log F is -1/N. The
  * paper's loop on the reward log F gets there when its taus sum to N - 1. A network learns each round only in part, so
- * tau is chosen by feedback: it brings the weighted mean of log F to -1/N, and is negative beyond the target. */
+ * tau is chosen by feedback: it brings the weighted mean of log F to -1/N, and is negative beyond the target.
+ * The loop favours what the network draws reliably, and so loses diversity with each refresh. Under weight.base_ess it
+ * therefore refreshes only where the base model's own samples cannot be weighted to the target. */
 #include "target.h"
 
 #include <math.h>
@@ -56,8 +58,22 @@ static bool is_short_of_samples(const orw_finetune_state *state) {
     return (double)state->base_rewards->rows < fmax(asked, best_of(state) * state->batch->groups);
 }
 
+/* Over `count` rounds, the last of which is `skipped` before the newest. */
+static double recent_mean(const orw_table *metrics, const char *column, int skipped, int count) {
+    double sum = 0;
+    for (int k = 1; k <= count; k++) sum += orw_table_get(metrics, -skipped - k, column);
+    return count > 0 ? sum / count : 0;
+}
+
+double orw_target_base_ess(const orw_finetune_state *state) {
+    if (!state->base_rewards || state->behaviour.moved) return 0;
+    return orw_number_of(state->setup->place->config, "weight.base_ess");
+}
+
 bool orw_target_needs_base(const orw_finetune_state *state) {
-    return state->base_rewards && !state->behaviour.moved && is_short_of_samples(state);
+    if (!state->base_rewards || state->behaviour.moved) return false;
+    if (is_short_of_samples(state)) return true;
+    return orw_target_base_ess(state) > 0 && recent_mean(state->metrics, "short", 0, (int)state->metrics->rows) < 0.5;
 }
 
 orw_status orw_target_collect(orw_finetune_state *state) {
@@ -65,7 +81,7 @@ orw_status orw_target_collect(orw_finetune_state *state) {
     orw_table *base = state->base_rewards;
     if (!base) return ORW_OK;
     while (orw_table_get(base, -1, "round") >= (double)state->round) base->rows--;
-    if (!orw_target_needs_base(state)) return ORW_OK;
+    if (state->behaviour.moved || !is_short_of_samples(state)) return ORW_OK;
     for (int i = 0; i < batch->plan.batch; i++)
         ORW_CALL(orw_table_append(
             base, (double[COLUMNS]){(double)state->round, prompt_of(batch, i), reward_of(state, batch, i)}));
@@ -114,18 +130,16 @@ static void set_weights(group *self, double tau) {
 }
 
 /* Away from tau = 0 the mean moves one way and the effective sample size falls, so one bisection finds where the first
- * of them meets its bound. Where ties let neither, tau is N, about the whole way at once. Returns tau, with its weights
- * set. */
-static double find_tau(group *self, double n, bool *tempered) {
+ * of them meets its bound. Where ties let neither, tau stops at a few times the whole way. Returns tau, with its
+ * weights set. */
+static double find_tau(group *self, double n) {
     set_weights(self, 0);
     const double sign = self->mean < self->aim ? 1 : -1;
-    double low = 0, high = n;
-    *tempered = false;
+    double low = 0, high = 4 * n;
     for (int step = 0; step < 40; step++) {
         const double middle = (low + high) / 2;
         set_weights(self, sign * middle);
         const bool beyond = sign * (self->mean - self->aim) > 0, sharp = self->share < self->least_share;
-        if (beyond || sharp) *tempered = !beyond;
         *(beyond || sharp ? &high : &low) = middle;
     }
     set_weights(self, sign * low);
@@ -134,11 +148,14 @@ static double find_tau(group *self, double n, bool *tempered) {
 
 orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double share) {
     enum { FEWEST = 16 }; /* samples that choose a tau */
-    const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups ? batch->groups : 1;
+    const bool on_base =
+        orw_target_base_ess(state) > 0; /* there F is uniform under every prompt, so one tau fits all */
+    if (on_base) share = orw_target_base_ess(state);
+    const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups && !on_base ? batch->groups : 1;
     const double n = best_of(state);
     ORW_LOCAL(orw_free) double *log_f = calloc((size_t)size, sizeof *log_f);
     if (!log_f) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
-    state->target.win_rate = state->target.tempered = batch->tau = 0;
+    state->target.win_rate = state->target.short_share = batch->tau = 0;
     for (int i = 0; i < size; i++) {
         if (batch->left_out[i]) continue;
         const double f = win_rate(state->base_rewards, prompt_of(batch, i), reward_of(state, batch, i));
@@ -147,22 +164,14 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
     }
     for (int g = 0; g < groups; g++) {
         group own = {.batch = batch, .log_f = log_f, .first = g, .step = groups, .aim = -1 / n, .least_share = share};
-        bool tempered;
-        batch->tau += find_tau(&own, n, &tempered) / groups;
-        state->target.tempered += (double)tempered / groups;
+        batch->tau += find_tau(&own, n) / groups;
+        state->target.short_share += (own.mean < 1.001 * own.aim ? 1.0 : 0.0) / groups;
     }
     state->method.normalise = groups > 1 ? ORW_NORMALISE_PROMPT : ORW_NORMALISE_MEAN;
     return ORW_OK;
 }
 
 /* ---------------------------------------------------------------- rest ------------------------------------------ */
-
-/* Over `count` rounds, the last of which is `skipped` before the newest. */
-static double recent_mean(const orw_table *metrics, const char *column, int skipped, int count) {
-    double sum = 0;
-    for (int k = 1; k <= count; k++) sum += orw_table_get(metrics, -skipped - k, column);
-    return sum / count;
-}
 
 /* A run that ended at a high learning rate would keep the optimiser's noise, so the decay comes first. */
 bool orw_target_is_at_rest(const orw_finetune_state *state) {
@@ -174,6 +183,5 @@ bool orw_target_is_at_rest(const orw_finetune_state *state) {
     if (state->round < MAX(2L * patience, (long)orw_number_of(config, "finetune.decay_rounds"))) return false;
     const double now = recent_mean(metrics, "win_rate", 0, patience);
     const double before = recent_mean(metrics, "win_rate", patience, patience);
-    const bool reached = recent_mean(metrics, "tempered", 0, patience) < 0.5 && now > 0.5;
-    return reached && now - before < progress * (1 - before);
+    return recent_mean(metrics, "short", 0, patience) < 0.5 && now - before < progress * (1 - before);
 }

@@ -11,10 +11,13 @@ orw_status orw_target_check(const orw_config *config, const orw_method *method);
 orw_status orw_target_open(orw_finetune_state *state);
 /* Adds the round's rewards to that table, if they are the base model's. A round that is repeated counts once. */
 orw_status orw_target_collect(orw_finetune_state *state);
+/* weight.base_ess while the rounds draw from the base model; else 0. */
+double orw_target_base_ess(const orw_finetune_state *state);
 /* Does the next round have to draw from the base model as well? */
 bool orw_target_needs_base(const orw_finetune_state *state);
 /* Sets state->target, and batch->weight = F(r)^tau with mean 1: for each prompt where it has enough samples in the
- * batch, else for all at once; state->method.normalise says which. Their effective sample size is at least `share`. */
+ * batch, else for all at once; state->method.normalise says which. Their effective sample size is at least `share`, or
+ * orw_target_base_ess where that is above 0. */
 orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double share);
 /* By finetune.patience and the table "metrics": has the run reached its target, and ceased to improve? */
 bool orw_target_is_at_rest(const orw_finetune_state *state);
