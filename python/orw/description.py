@@ -1,13 +1,14 @@
 """Tries a flow on a few samples, and describes it to the engine (src/model/torch/torch.c)."""
 from __future__ import annotations
 
+import contextlib
 import json
 import math
+from collections.abc import Iterator
 from typing import Any
 
 import torch
 import xxhash
-from torch.utils.flop_counter import FlopCounterMode
 
 from .flow import Flow, unwrapped
 from .parts import Parts, digest
@@ -33,6 +34,21 @@ def differ(one: Any, other: Any) -> bool:
     return bool((one - other).abs().max() > max(1e-4, 8 * torch.finfo(one.dtype).eps) * one.abs().max())
 
 
+@contextlib.contextmanager
+def counting_operations(flow: Flow) -> Iterator[list[int]]:
+    """Two for each use of a weight of a layer. That leaves out attention, and whatever is called as a function."""
+    counts: list[int] = []
+
+    def count(layer: Any, _: object, output: Any) -> None:
+        counts.append(2 * layer.weight.numel() * output.numel() // getattr(layer, "out_channels", output.shape[-1]))
+
+    with contextlib.ExitStack() as hooks:
+        for layer in flow.network.modules():
+            if isinstance(layer, (torch.nn.Linear, torch.nn.modules.conv._ConvNd)):
+                hooks.enter_context(layer.register_forward_hook(count))
+        yield counts
+
+
 def try_flow(flow: Flow) -> tuple[tuple[int, ...], int]:
     """Returns the shape of a sample, and the operations of the products in a pass of one."""
     like, generator = flow.like(), torch.Generator().manual_seed(0)
@@ -45,12 +61,12 @@ def try_flow(flow: Flow) -> tuple[tuple[int, ...], int]:
             raise Refusal(f"the network has {type(module).__name__} in training mode, expected a call of its eval()")
     with torch.no_grad(), flow.evaluating():
         first = checked(flow.predict(t, x, labels, like), "the network", flow.shape)
-        with FlopCounterMode(display=False) as counter:
+        with counting_operations(flow) as counts:
             second = flow.predict(t, x, labels, like)
         if differ(first, second):
             raise Refusal("the network gives two results for one input, expected no random numbers in it")
         shape = tuple(checked(unwrapped(flow.decoder(x.to(like.dtype))), "the decoder", None).shape[1:]) if flow.decoder else flow.shape
-    return shape or (1,), counter.get_total_flops() // TRIED
+    return shape or (1,), sum(counts) // TRIED
 
 
 def digest_of_weights(network: Any) -> str:

@@ -84,7 +84,8 @@ def tune_model(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable
                out: str | os.PathLike[str] = "results/tune", minimise: bool = False, alpha: float | None = None, control: bool = False,
                seed: int = 1, jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
                keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None, prompts: Iterable[str] | None = None,
-               height: int | None = None, width: int | None = None, guidance_scale: float | None = None, rank: int | None = None) -> TuneResult:
+               height: int | None = None, width: int | None = None, guidance_scale: float | None = None, rank: int | None = None,
+               best_of: int | None = None) -> TuneResult:
     if not (isinstance(model, (str, os.PathLike, Flow)) or hasattr(model, "save_pretrained")) or not (callable(reward) or isinstance(reward, str)):
         raise TypeError(f"found {type(model).__name__} and {type(reward).__name__}, "
                         "expected a DataFrame, an orw.Flow, a pipeline or a model's name or folder, and a function")
@@ -109,8 +110,8 @@ def tune_model(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable
         caller = call.enter_context(Caller(services, fork, quiet))
         if FLOW in services and not caller.may_fork:  # further ranks would only wait for their turn
             jobs = jobs or 1
-        options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, prompts=listed, minimise=bool(minimise),
-                               control=bool(control), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
+        options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, prompts=listed, best_of=best_of,
+                               minimise=bool(minimise), control=bool(control), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
         if "python:" not in spelling and not spelling.partition(":")[0].endswith(".py"):
             options = [option for option in options if not option.startswith("--set=python.interpreter=")]  # a key for nothing is refused
         summary = with_arguments(program.run(["tune", source, spelling, *options], quiet, caller))

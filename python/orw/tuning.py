@@ -21,7 +21,8 @@ def tune(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable[..., 
          out: str | os.PathLike[str] = "results/tune", minimise: bool = False, alpha: float | None = None, control: bool = False,
          seed: int = 1, jobs: int | None = None, settings: Mapping[str, object] | None = None, quiet: bool = False,
          keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None, prompts: Iterable[str] | None = None,
-         height: int | None = None, width: int | None = None, guidance_scale: float | None = None, rank: int | None = None) -> TuneResult: ...
+         height: int | None = None, width: int | None = None, guidance_scale: float | None = None, rank: int | None = None,
+         best_of: int | None = None) -> TuneResult: ...
 
 
 @overload

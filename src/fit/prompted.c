@@ -7,6 +7,7 @@
 
 #include "orw/labels.h"
 #include "orw/local.h"
+#include "orw/private/described.h"
 #include "orw/private/torch.h"
 #include "orw/textfile.h"
 #include "orw/tokenizer.h"
@@ -79,9 +80,9 @@ orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, o
 
 const orw_option orw_prompted_options[] = {
     {"base.prompts", ORW_TEXT, "", "", 0, 0, NULL,
-     "prompts with a vertical bar between them, in double quotes if they have one. A text-to-image pipeline encodes "
-     "them, and an orw.Flow keeps the conditions of these names. A U-Net gets an input for texts, as by orw condition, "
-     "and clip.model reads them. Needs data.set = none",
+     "prompts with a vertical bar between them, in double quotes if they have one. A text-to-image pipeline or a model "
+     "of scenes reads them, and an orw.Flow keeps the conditions of these names. A U-Net gets an input for texts, as "
+     "by orw condition, and clip.model reads them. Needs data.set = none",
      ORW_STAGE_LATER ORW_STAGE_BASE},
     {"base.pace", ORW_INT, "", "4", 1, 1000, NULL,
      "with base.prompts: the length of a prompt's vector, which sets how fast a new input learns",
@@ -94,11 +95,12 @@ const char *orw_prompted_text(const orw_config *config) {
 }
 
 bool orw_prompted_is_asked(const orw_config *config) {
-    return *orw_prompted_text(config) && !orw_is_torch_source(orw_config_text(config, "base.init"));
+    if (!*orw_prompted_text(config)) return false;
+    const char *model = orw_config_text(config, "base.init");
+    return !orw_is_torch_source(model) && orw_model_text_input(model) != ORW_READS_CAPTIONS;
 }
 
-/* Clear the list whatever the status. */
-static orw_status split(const char *all, orw_prompt_list *list) {
+orw_status orw_prompted_split(const char *all, orw_prompt_list *list) {
     list->memory = strdup(all);
     list->text = malloc((strlen(all) + 1) * sizeof *list->text);
     if (!list->memory || !list->text) return orw_error(ORW_ERR_SYSTEM, "base.prompts: no memory");
@@ -116,7 +118,7 @@ static orw_status split(const char *all, orw_prompt_list *list) {
 
 orw_status orw_prompted_tell_torch(const char *all) {
     ORW_LOCAL(orw_prompt_list_clear) orw_prompt_list list = {.count = 0};
-    ORW_CALL(split(all, &list));
+    ORW_CALL(orw_prompted_split(all, &list));
     return orw_torch_use_prompts(list.count, list.text);
 }
 
@@ -124,7 +126,7 @@ orw_status orw_prompted_tell_torch(const char *all) {
 static orw_status read_keys(const orw_config *config, orw_prompt_list *list, orw_prompting *how) {
     *how = (orw_prompting){list, orw_config_text(config, "clip.model"), orw_config_int(config, "base.pace"),
                            "base.prompts", "base.init"};
-    return split(orw_prompted_text(config), list);
+    return orw_prompted_split(orw_prompted_text(config), list);
 }
 
 orw_status orw_prompted_tell_base(const orw_config *config, orw_dictionary *about) {

@@ -5,8 +5,10 @@
 
 #include "classes.h"
 #include "frame.h"
+#include "orw/private/described.h"
 #include "orw/private/prompted.h"
 #include "orw/private/shared_weights.h"
+#include "orw/scene.h"
 #include "samples.h"
 
 /* Labels without a name are called by their number. */
@@ -147,6 +149,46 @@ static orw_status tell_classes(const orw_program *program, const orw_classes *ow
     return own->taken && always ? orw_dictionary_set(program->about, "data.conditioned", "always") : ORW_OK;
 }
 
+static orw_status parse_captions(const orw_network *network, orw_classes *own) {
+    ORW_LOCAL(orw_sprites_destroy) orw_sprites *sprites = NULL;
+    const int nouns = orw_network_condition_values(network) - orw_vocabulary_size(0);
+    ORW_CALL(orw_sprites_load(NULL, &sprites));
+    if (orw_network_condition_width(network) != ORW_CAPTION_TOKENS || nouns < 1 || nouns > sprites->nouns)
+        return orw_error(ORW_ERR_INPUT, "%s: found a %s, expected a model of scenes", own->name,
+                         orw_network_kind(network));
+    for (int i = 0; i < own->classes; i++) {
+        orw_caption caption;
+        ORW_CALL(orw_caption_parse(sprites, nouns, own->texts[i], &caption));
+        orw_caption_tokens(&caption, own->tokens + (size_t)i * ORW_CAPTION_TOKENS);
+    }
+    return ORW_OK;
+}
+
+/* A model of scenes is asked for base.prompts, on which its runs then depend. */
+static orw_status learn_prompts(orw_experiment *self, orw_classes *own) {
+    ORW_LOCAL(orw_model_clear) orw_model model = {.network = NULL};
+    const char *all = orw_prompted_text(self->program->config);
+    char path[ORW_PATH], digest[ORW_SHA256_TEXT];
+    orw_prompt_list list = {.count = 0};
+    const orw_status status = orw_prompted_split(all, &list);
+    own->texts = list.text, own->names = list.memory;
+    self->runs.setup.conditions.count = own->shown = own->classes = list.count;
+    ORW_CALL(status);
+    if (list.count == 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: found a model of texts without prompts, expected `orw tune --prompts FILE` or "
+                         "base.prompts, with lines such as \"a cat on the left of a dog\"",
+                         own->name);
+    own->tokens = malloc((size_t)list.count * ORW_CAPTION_TOKENS * sizeof *own->tokens);
+    if (!own->tokens) return orw_error(ORW_ERR_SYSTEM, "no memory for %d prompts", list.count);
+    ORW_CALL(orw_given_load(self->program->config, "base.init", path, &model));
+    ORW_CALL(parse_captions(model.network, own));
+    ORW_CALL(orw_sha256_bytes(all, strlen(all), digest));
+    snprintf(self->images.parents, sizeof self->images.parents, "data = none\nprompts = %s\n", digest);
+    self->host.condition_width = ORW_CAPTION_TOKENS;
+    return orw_dictionary_set(self->program->about, "prompts.count", "%d", list.count);
+}
+
 static orw_status load(orw_experiment *self) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
     const orw_config *config = self->program->config;
@@ -159,6 +201,8 @@ static orw_status load(orw_experiment *self) {
         ORW_CALL(orw_dictionary_create(&given));
         ORW_CALL(orw_given_about(config, "base.init", given));
     }
+    if (none && orw_model_text_input(orw_config_text(config, "base.init")) == ORW_READS_CAPTIONS)
+        return learn_prompts(self, own);
     if (none)
         ORW_CALL(learn_classes(given, own));
     else
@@ -173,6 +217,7 @@ void orw_classes_clear(orw_classes *own) {
     free(own->every);
     free(own->texts);
     free(own->names);
+    free(own->tokens);
 }
 
 /* ---------------------------------------------------------------- the base model -------------------------------- */
@@ -184,7 +229,8 @@ static orw_status make_base(orw_experiment *self, const orw_place *place) {
     const orw_generator none = {.height = shape->height,
                                 .width = shape->width,
                                 .channels = shape->channels,
-                                .condition_width = ((const orw_classes *)self->own)->classes > 0};
+                                .condition_width =
+                                    ((const orw_classes *)self->own)->classes ? shape->condition_width : 0};
     ORW_CALL(orw_pretrain_generator(place, &none, &self->base));
     return orw_network_share(place->comm, self->base.network, &self->base.values);
 }
@@ -195,16 +241,20 @@ static orw_status pretrain(orw_experiment *self, const orw_place *place) {
     if (!self->base.network) return ORW_OK; /* looked ahead */
     const int width = orw_network_condition_width(self->base.network);
     if (width == 0) return ORW_OK;
-    if (width != 1 || own->classes == 0)
+    if (width != self->host.condition_width || own->classes == 0)
         return orw_error(ORW_ERR_INPUT, "%s: its model takes conditions of %d integers, expected none or a label",
                          own->name, width);
-    self->conditions = (orw_conditions){own->shown, 1, own->every};
+    self->conditions = (orw_conditions){own->shown, width, own->tokens ? own->tokens : own->every};
     return ORW_OK;
 }
 
 static orw_status tell_class(void *context, const int *condition, char *text, size_t capacity) {
     const orw_classes *own = ((const orw_experiment *)context)->own;
-    snprintf(text, capacity, "%s", own->texts ? own->texts[*condition] : ORW_FORMAT("%d", *condition));
+    const size_t bytes = ORW_CAPTION_TOKENS * sizeof *condition;
+    int c = own->tokens ? 0 : *condition;
+    while (own->tokens && c + 1 < own->classes && memcmp(own->tokens + c * ORW_CAPTION_TOKENS, condition, bytes) != 0)
+        c++;
+    snprintf(text, capacity, "%s", own->texts ? own->texts[c] : ORW_FORMAT("%d", c));
     return ORW_OK;
 }
 
@@ -213,7 +263,7 @@ static orw_status check_prompts(const orw_config *config) {
     if (!orw_prompted_is_asked(config) && orw_config_has(config, "base.pace") && orw_config_is_set(config, "base.pace"))
         return orw_error(ORW_ERR_INPUT, "base.pace: found %s without base.prompts, which alone reads it",
                          orw_config_raw(config, "base.pace"));
-    if (!orw_prompted_is_asked(config) || strcmp(data, "none") == 0) return ORW_OK;
+    if (!*orw_prompted_text(config) || strcmp(data, "none") == 0) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "data.set: found %s beside base.prompts, expected none", data);
 }
 
@@ -233,6 +283,6 @@ orw_status orw_classes_load(orw_experiment *self) {
     /* The number of a class without a name means nothing to a model of text. */
     if (!own->texts && !(own->taken && own->shown && has_foreign_reward(self->program->config))) return ORW_OK;
     self->host.caption = tell_class;
-    self->host.example = own->every;
+    self->host.example = own->tokens ? own->tokens : own->every;
     return ORW_OK;
 }

@@ -12,8 +12,9 @@ typedef struct orw_classes {
     int shown;          /* how many of them the training images show; without images all */
     int *every;         /* [shown], in ascending order */
     const char **texts; /* [classes], the captions, or the labels' names; NULL: nothing is asked, or nobody knows */
-    char *names;        /* what `texts` points into where labels are numbers; else NULL */
-    char name[128];     /* of the data or of the base model, for messages */
+    char *names;        /* what `texts` points into where those are numbers or prompts; else NULL */
+    int *tokens;    /* [classes, ORW_CAPTION_TOKENS] of a model of scenes, whose prompts are the classes; else NULL */
+    char name[128]; /* of the data or of the base model, for messages */
 } orw_classes;
 void orw_classes_clear(orw_classes *own);
 /* The `load` of an experiment whose `own` is an orw_classes. It sets `pretrain`: samples are drawn and scored under

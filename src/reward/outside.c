@@ -220,7 +220,8 @@ static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size
 /* A budget's samples are scored one by one, and `orw reward` measures what training refuses. */
 static bool is_trained_in_batches(const orw_reward *reward, const orw_reward_host *host) {
     return host->config && orw_config_has(host->config, "finetune.batch") && !orw_score_cache_of(host->config) &&
-           orw_reward_piece(reward, host->config) != 1 && !orw_trial_may_fail(host);
+           orw_reward_piece(reward, host->config) != 1 &&
+           (!orw_trial_may_fail(host) || strcmp(reward->name, "python") == 0);
 }
 
 orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, const char *argument) {

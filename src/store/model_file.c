@@ -1,7 +1,9 @@
 /* model_file.c - a network's description and parameters, under PyTorch's names and in PyTorch's shapes. */
 #include "model_file.h"
 #include "orw/latent.h"
+#include "orw/named.h"
 #include "orw/pipeline.h"
+#include "orw/private/described.h"
 #include "orw/private/torch.h"
 
 #include <inttypes.h>
@@ -142,6 +144,22 @@ static orw_status load_torch(const char *source, orw_network **network, float **
     orw_status status = orw_torch_create(source, network, values);
     if (status == ORW_OK && digest) status = orw_model_digest(*network, *values, digest);
     return orw_model_finish(status, network, values);
+}
+
+orw_text_input orw_model_text_input(const char *name) {
+    char path[ORW_OUTPUT];
+    struct stat about;
+    orw_source s;
+    if (orw_model_locate(name, path) != ORW_OK || stat(path, &about) != 0 || !S_ISREG(about.st_mode))
+        return ORW_READS_NO_TEXT;
+    const orw_status status = orw_source_open(path, &s);
+    const char *kind = status == ORW_OK ? orw_dictionary_get(s.description, "kind") : NULL;
+    const char *vocabulary = kind ? orw_dictionary_get(s.description, "vocabulary") : NULL;
+    const orw_text_input input = vocabulary && atoi(vocabulary) > 0   ? ORW_READS_CAPTIONS
+                                 : kind && strcmp(kind, "mmdit") == 0 ? ORW_READS_ENCODED
+                                                                      : ORW_READS_NO_TEXT;
+    orw_source_close(&s, status);
+    return input;
 }
 
 orw_status orw_model_load_on(const char *path, const char *base, orw_network **network, float **values,

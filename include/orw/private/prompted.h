@@ -23,11 +23,13 @@ orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, o
 
 /* base.prompts and base.pace, by which a configuration asks for the same. */
 extern const orw_option orw_prompted_options[];
-bool orw_prompted_is_asked(const orw_config *config);    /* not of a model in PyTorch, which reads its prompts itself */
+bool orw_prompted_is_asked(const orw_config *config);    /* not of a model that reads prompts itself */
 const char *orw_prompted_text(const orw_config *config); /* base.prompts; "" where the program has no such key */
 orw_status orw_prompted_tell_torch(const char *all);     /* orw_torch_use_prompts, of that key's value */
-/* The two functions above by these keys, for the model of base.init. It changes in place; its digest becomes one of
- * what it is made from, so it is the same on every CPU. */
+/* Clear the list whatever the status. */
+orw_status orw_prompted_split(const char *all, orw_prompt_list *list);
+/* orw_prompted_tell and orw_prompted_make by these keys, for the model of base.init. It changes in place; its digest
+ * becomes one of what it is made from, so it is the same on every CPU. */
 orw_status orw_prompted_tell_base(const orw_config *config, orw_dictionary *about);
 orw_status orw_prompted_make_base(const orw_config *config, orw_model *model);
 

@@ -92,7 +92,8 @@ static orw_status check_input(const tune_request *request, const tune_settings *
 }
 
 static orw_status check_inputs(const tune_request *request, const tune_settings *settings) {
-    static const char *const keys[] = {"data.set", "data.test", "base.init", "autoencoder.init", "reward.files"};
+    static const char *const keys[] = {"data.set",     "data.test", "base.init",   "autoencoder.init",
+                                       "reward.files", "sd3.model", "sd3.decoder", "sd3.prompts"};
     for (size_t k = 0; k < sizeof keys / sizeof *keys; k++) {
         const char *at = orw_dictionary_get(settings->keys, keys[k]);
         if (at && strncmp(at, "table:", 6) == 0) at += 6;

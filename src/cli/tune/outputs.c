@@ -33,14 +33,17 @@ static int write_designs(const char *out, const tune_run *run) {
 static int write_images(const char *out, const tune_settings *settings, tune_run *run) {
     int status = copy_stored(run, "samples/final.h5", out, "samples.h5");
     if (status == 0) status = orw_cli_status(orw_tune_write_sheet(ORW_FORMAT("%s/before-after.png", out), run));
-    return status != 0 ? status : orw_tune_judge_quality(settings, run);
+    if (status != 0 || orw_dictionary_get(settings->keys, "sd3.model")) return status;
+    return orw_tune_judge_quality(settings, run);
 }
 
-static orw_status write_lora(const char *out, const tune_settings *settings) {
-    const orw_status status = orw_torch_save_lora(orw_dictionary_get(settings->keys, "base.init"),
-                                                  ORW_FORMAT("%s/policy.h5", out), ORW_FORMAT("%s/" TUNE_LORA, out));
+static int write_lora(const char *out, const tune_settings *settings, const tune_run *run) {
+    const char *policy = ORW_FORMAT("%s/policy.h5", out), *file = ORW_FORMAT("%s/" TUNE_LORA, out);
+    const char *source = orw_dictionary_get(settings->keys, "base.init");
+    if (!source) return RUN_ORW(run, "export-weights", policy, file, "--adapters");
+    const orw_status status = orw_torch_save_lora(source, policy, file);
     orw_torch_close();
-    return status;
+    return orw_cli_status(status);
 }
 
 static bool is_on_path(const char *program) {
@@ -55,7 +58,7 @@ int orw_tune_write_outputs(const tune_request *request, const tune_settings *set
         status = settings->table ? write_designs(request->out, run) : write_images(request->out, settings, run);
     if (status == 0) status = orw_cli_status(orw_tune_save_summary(request, settings, run));
     if (status == 0) status = orw_tune_write_pipeline(request->out, settings, run);
-    if (status == 0 && settings->lora) status = orw_cli_status(write_lora(request->out, settings));
+    if (status == 0 && settings->lora) status = write_lora(request->out, settings, run);
     if (status != 0) return status;
     status = RUN_ORW(run, "report", request->out, "--quiet");
     if (status == ORW_EXIT_STOPPED) return status;

@@ -1,4 +1,4 @@
-/* prompts.c - `orw tune --prompts`. */
+/* prompts.c - `orw tune --prompts`, and the model whose driver reads that file itself. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -37,4 +37,20 @@ orw_status orw_tune_read_prompts(const char *path, orw_dictionary *keys) {
     if (bytes > MOST_BYTES)
         return orw_error(ORW_ERR_INPUT, "%s: found too much text, expected at most %d bytes in all", path, MOST_BYTES);
     return orw_dictionary_set(keys, "base.prompts", "%s", all);
+}
+
+/* The names are those that `orw import` gives. */
+orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings) {
+    const char *end = strrchr(path, '.');
+    const int stem = end && strcmp(end, ".h5") == 0 ? (int)(end - path) : (int)strlen(path);
+    if (!request->prompts)
+        return orw_error(ORW_ERR_INPUT,
+                         "%s: found a Stable Diffusion 3 without prompts, expected --prompts with those to draw from",
+                         request->source);
+    settings->lora = true;
+    orw_format(settings->defaults, "%s/examples/sd3.conf", orw_source_directory());
+    ORW_CALL(orw_tune_read_keys(settings->defaults, settings->keys));
+    ORW_CALL(orw_dictionary_set(settings->keys, "sd3.model", "%s", path));
+    ORW_CALL(orw_dictionary_set(settings->keys, "sd3.decoder", "%.*s.decoder.h5", stem, path));
+    return orw_dictionary_set(settings->keys, "sd3.prompts", "%s", request->prompts);
 }

@@ -12,6 +12,7 @@
 #include "orw/named.h"
 #include "orw/pipeline.h"
 #include "orw/private/blend.h"
+#include "orw/private/described.h"
 #include "orw/private/prompted.h"
 #include "orw/private/redact.h"
 #include "orw/private/space.h"
@@ -159,6 +160,7 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
         return orw_error(ORW_ERR_INPUT, "%s: found the name of a text-to-image pipeline, expected its folder, %s",
                          source, path);
     ORW_CALL(check_imported(source, path));
+    if (orw_model_text_input(path) == ORW_READS_ENCODED) return orw_tune_start_from_sd3(request, path, settings);
     if (ends_with(path, ".h5") || orw_cli_is_folder(path)) return start_from_model(request, given, path, settings);
     return start_from_data("table", source, settings);
 }
@@ -219,9 +221,9 @@ static bool key_names(const orw_dictionary *keys, const char *key, const char *c
 static orw_status drop_results(orw_dictionary *keys) {
     const char *data = orw_dictionary_get(keys, "data.set");
     enum { LONGEST = 1 << 20 }; /* more than the names of all columns */
-    ORW_LOCAL(orw_free) char *header = malloc(LONGEST);
+    ORW_LOCAL(orw_free) char *header = NULL;
     FILE *file = strncmp(data, "table:", 6) == 0 ? orw_open_plain(orw_home_expand(data + 6)) : NULL;
-    const bool read = file && header && fgets(header, LONGEST, file);
+    const bool read = file && (header = malloc(LONGEST)) && fgets(header, LONGEST, file);
     if (file) fclose(file);
     if (!read || orw_dictionary_get(keys, "data.columns")) return ORW_OK;
     orw_rows row;
@@ -364,7 +366,8 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_dictionary_create(&settings->keys));
     ORW_CALL(orw_dictionary_create(&given));
     ORW_CALL(orw_tune_assign_keys(&request->set, given));
-    if (request->prompts) ORW_CALL(orw_tune_read_prompts(request->prompts, given));
+    if (request->prompts && orw_model_text_input(request->source) != ORW_READS_ENCODED)
+        ORW_CALL(orw_tune_read_prompts(request->prompts, given));
     ORW_CALL(find_earlier_run(request, given, &settings->earlier_defaults));
     ORW_CALL(set_source(request, given, settings));
     ORW_CALL(set_reward(request, settings->keys));

@@ -31,7 +31,7 @@ typedef struct tune_settings {
     char defaults[ORW_FORMATTED]; /* the file that they start from */
     bool table;                   /* the samples are designs */
     bool diffusion;               /* the base model is one of diffusers */
-    bool lora;                    /* it is a text-to-image pipeline */
+    bool lora;                    /* adapters are trained, and go into TUNE_LORA */
     bool earlier_defaults;        /* those of 0.4.0 */
     const char *length_key;       /* the one key that a larger budget changes */
     long calls;                   /* of the reward, at most, in a run that is not interrupted */
@@ -57,6 +57,8 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
 
 /* prompts.c: the lines of --prompts as the value of base.prompts, each once. */
 orw_status orw_tune_read_prompts(const char *path, orw_dictionary *keys);
+/* The defaults and the files of the driver sd3, for the model file `path`. */
+orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings);
 
 /* rate.c: for finetune.rate, from a few passes of the network. */
 orw_status orw_tune_choose_rate(const orw_network *network, float *values, double *rate);
