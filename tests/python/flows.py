@@ -110,8 +110,8 @@ class Flows(unittest.TestCase):
 
     def test_bfloat16_learns(self):
         network = Gaussian().bfloat16()
-        result = tune(orw.Flow(network, (2, 3)), lambda x: x[:, 0, 2], {"finetune.rate": 0.05, "finetune.warmup": 0, "finetune.batch": 64, "finetune.minibatch": 64},
-                      out="half")
+        settings = {"finetune.rate": 0.05, "finetune.warmup": 0, "finetune.batch": 64, "finetune.minibatch": 64}
+        result = tune(orw.Flow(network, (2, 3)), lambda x: x[:, 0, 2], settings, out="half")
         self.assertEqual(result.state_dict()["mean"].dtype, torch.bfloat16)
         self.assertGreater(result.state_dict()["mean"][0, 2], 0.05)
         self.assertEqual(result.sample(5).shape, (5, 2, 3))

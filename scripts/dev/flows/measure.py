@@ -42,8 +42,9 @@ def measure(out: Path, name: str, settings: dict[str, str]) -> list[object]:
     weights = ((score(base).argsort().argsort() + 0.5) / COUNT) ** (win_rate / max(1 - win_rate, 1 / COUNT) - 1)
     selected = base[torch.multinomial(weights, 8 * COUNT, replacement=True)]
     last = orw.runs(result.folder, keys=["finetune.rate"]).query(f"seed == {seed} and method == 'orw'").iloc[-1]
-    return [name, f"{win_rate:.3f}", f"{tuned.var(0).sum() / selected.var(0).sum():.2f}", f"{case.violation(tuned).mean() / case.violation(base).mean():.2f}",
-            f"{case.violation(selected[:COUNT]).mean() / case.violation(base).mean():.2f}", last["finetune.rate"], int(last["samples_scored"]), f"{seconds:.0f}"]
+    violations = (f"{case.violation(x).mean() / case.violation(base).mean():.2f}" for x in (tuned, selected[:COUNT]))
+    return [name, f"{win_rate:.3f}", f"{tuned.var(0).sum() / selected.var(0).sum():.2f}", *violations, last["finetune.rate"], int(last["samples_scored"]),
+            f"{seconds:.0f}"]
 
 
 if __name__ == "__main__":
