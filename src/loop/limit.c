@@ -110,7 +110,7 @@ orw_status orw_limit_plan(orw_finetune_state *state) {
     long calls;
     if (state->round == state->rounds) return ORW_OK;
     if (orw_target_is_at_rest(state)) {
-        orw_log("%s: ends after %lld of %d rounds, because it has reached its target and no longer improves",
+        orw_log("%s: ends after %lld of %d rounds, because it has come to rest (finetune.patience)",
                 state->setup->place->directory, (long long)state->round, state->rounds);
         return end_here(state, "finetune.patience", (long)state->round / 2 + 1);
     }

@@ -6,6 +6,7 @@ ln -s "$BUILD" build
 ln -s "$ORW_ROOT/examples" examples
 orw=$BUILD/bin/orw
 small='--set parallel.shards=4 --set finetune.batch=32 --set finetune.minibatch=16 --set evaluate.count=32 --set solver.steps=2 --set finetune.final_share=1'
+small="$small --best-of 20 --set finetune.target_distance=0.32"
 readme() { sh -c "$(grep "^build/bin/orw tune $1" "$ORW_ROOT/README.md") $2"; }
 policy() { "$orw" info "$1" | grep 'parameters@xxh64' || echo "none in $1"; }
 summary() { sed -n "s/^$1  *//p" tap.out; }
@@ -29,7 +30,7 @@ for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/
 like "$(tr -d '\n' < results/mine/report.html)" "<h1>digits-latent, .*minimise mine.py</h1>.\{0,99\}mean reward</dt><dd>$(summary 'mean reward')<" \
     "the report names model and reward, and begins with the summary"
 if command -v gnuplot > /dev/null; then
-    like "$(grep -o '.\{9\}α from 0.1' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
+    like "$(grep -o '.\{9\}α from 0.02' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
     is "$(grep -vc '^#' results/mine/figures/data/tune/reward_vs_update.1.dat)" 13 "its curve has every round between the two evaluations"
 fi
 is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 482" "every call is counted, and another round would exceed the budget"
@@ -57,7 +58,7 @@ is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 638" "the budget co
 is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
 unlike "$(summary results)" report.html "and is not named among the results"
 
-folder=tune/runs/orw-alpha0.1-seed1
+folder=tune/runs/orw-alpha0.02-seed1
 extend() { "$@" run results/mine/tune.conf --out results/mine --extend --set "finetune.call_limit=$limit"; }
 limit=755
 run extend "$orw"
@@ -89,7 +90,7 @@ run readme digits-latent "$small --calls 300 --jobs 1 --control --set weight.con
 like "$(summary control)" 'on a random reward' "the summary says when a control has a random reward"
 unlike "$out" blank "it mentions no blank pictures"
 echo 'def reward(images): return -images.std(axis=(1, 2, 3))' > mine.py
-run readme digits-latent "$small --calls 2000 --jobs 1 --alpha 0 --set finetune.rate=3e-3"
+run readme digits-latent "$small --calls 2000 --jobs 1 --alpha 0 --set finetune.target_distance=0 --set finetune.rate=3e-3"
 like "$(summary quality)" '^0% .* nearly blank before, \([6-9].\|100\)% after' "unless their share has grown"
 
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1"

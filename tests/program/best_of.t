@@ -32,7 +32,7 @@ is "$(grep -c 'goes on at round 2' tap.err) $(policy resumed)" "1 $(policy whole
 
 near() { tune --set weight.best_of=2 --set finetune.rounds=40 --set finetune.rate=1e-3 "$@"; }
 run near --out rests --set finetune.patience=4
-is "$status $(grep -c 'reached its target' tap.err)" "0 1" "a run at its target ends early"
+is "$status $(grep -c 'come to rest' tap.err)" "0 1" "a run at its target ends early"
 run near --out rests --set finetune.patience=4 --extend
 is "$status $(grep -c 'goes on' tap.err)" "0 0" "and stays finished"
 run near --out rests --extend

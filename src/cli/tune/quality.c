@@ -2,6 +2,7 @@
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "orw/home.h"
 #include "orw/judge.h"
@@ -9,9 +10,9 @@
 #include "orw/named.h"
 #include "orw/private/driver.h"
 #include "orw/store.h"
-#include "tune.h"
+#include "selection.h"
 
-enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128 }; /* samples that say something */
+enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128, FEWEST_SELECTED = 24 }; /* samples that say something */
 
 /* Judges that come with the source, by the data that a base model was tested on. */
 typedef struct own_judge {
@@ -54,6 +55,7 @@ static bool read_column(const char *table, const char *name, double values[2]) {
 typedef struct judging {
     const char *orw, *before, *after;
     char *table;
+    bool selected; /* `before` has selected samples of the base model */
 } judging;
 
 #define ASK(self, command, ...)                                                                                        \
@@ -62,11 +64,16 @@ typedef struct judging {
 
 static void tell_distance(const judging *self, const char *column, const char *to, char text[ORW_FORMATTED]) {
     double distance[2];
-    if (read_column(self->table, column, distance))
+    if (!read_column(self->table, column, distance)) return;
+    const int digits = distance[0] < 100 ? 3 : 0;
+    if (self->selected)
+        orw_format(text, "their distance to %s is %.*f, and that of as few tuned samples %.*f", to, digits, distance[0],
+                   digits, distance[1]);
+    else
         orw_format(text,
                    "the distance to %s is %.*f before, %.*f after\nit grows when samples get worse, and also when they "
                    "become alike",
-                   to, distance[0] < 100 ? 3 : 0, distance[0], distance[0] < 100 ? 3 : 0, distance[1]);
+                   to, digits, distance[0], digits, distance[1]);
 }
 
 static double error_of_share(double share, int count) {
@@ -75,7 +82,10 @@ static double error_of_share(double share, int count) {
 
 static void tell_confidence(const judging *self, int count, char text[ORW_FORMATTED]) {
     double sure[2], variety[2];
-    if (read_column(self->table, "sure", sure) && read_column(self->table, "variety", variety))
+    if (!read_column(self->table, "sure", sure) || !read_column(self->table, "variety", variety)) return;
+    if (self->selected)
+        orw_format(text, "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of them", 100 * sure[0]);
+    else
         orw_format(text,
                    "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the pictures before, %.0f%% after\n"
                    "standard errors %.0f and %.0f points; their diversity in its features is %.3f before, %.3f after",
@@ -109,6 +119,22 @@ static int judge(judging *self, const orw_dictionary *keys, const orw_samples *s
     return status;
 }
 
+/* The same judge on selection, where the first has said something and enough samples are selected. */
+static int judge_selection(const tune_settings *settings, const orw_samples *samples, tune_run *run) {
+    ORW_LOCAL(orw_tune_selection_clear) tune_selection selection = {0};
+    if (!*run->quality || orw_tune_best_of(settings) == 0) return 0;
+    int status = orw_cli_status(orw_tune_select(run, &selection));
+    if (status != 0 || selection.effective < FEWEST_SELECTED) return status;
+    const char *selected = ORW_FORMAT("%s/selected.npy", run->folder), *tuned = ORW_FORMAT("%s/tuned.npy", run->folder);
+    judging self = {run->orw, ORW_FORMAT("npy:%s", selected), ORW_FORMAT("npy:%s", tuned), NULL, true};
+    status = orw_cli_status(orw_tune_write_selected(run, &selection, selected, tuned));
+    if (status == 0) status = judge(&self, settings->keys, samples, run->selected_quality);
+    free(self.table);
+    unlink(selected);
+    unlink(tuned);
+    return status;
+}
+
 /* As the metric `blank` counts them by default. */
 static orw_status read_blank_share(const char *path, double *share) {
     const double below = 0.1;
@@ -136,7 +162,7 @@ static orw_status tell_blanks(const judging *self, char text[ORW_FORMATTED]) {
 
 int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
     judging self = {run->orw, ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
-                    ORW_FORMAT("%s/samples/final.h5", run->folder), NULL};
+                    ORW_FORMAT("%s/samples/final.h5", run->folder), NULL, false};
     ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
     ORW_LOCAL(orw_samples_free_rows) orw_sheet *arrays = NULL;
     int status = orw_cli_status(orw_samples_read_rows(self.after, &arrays));
@@ -144,6 +170,7 @@ int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
     status = orw_cli_status(orw_samples_read(self.after, &samples));
     if (status == 0) status = judge(&self, settings->keys, &samples, run->quality);
     free(self.table);
+    if (status == 0) status = judge_selection(settings, &samples, run);
     if (status == ORW_EXIT_STOPPED) return status;
     if (status != 0) orw_warn("the pictures' quality could not be judged; the results do not depend on it");
     return orw_cli_status(tell_blanks(&self, run->quality));

@@ -106,6 +106,7 @@ static orw_status start_from_model(const tune_request *request, const orw_dictio
     /* Arrays are as unbounded as latents, and take their defaults. */
     const bool latent = orw_network_autoencoder(network, values).network ||
                         orw_space_resolve((orw_space){.flow = network}).kind->arrays;
+    settings->latent = latent;
     settings->diffusion = !latent && orw_network_is_diffusion(network);
     ORW_CALL(read_defaults(latent                          ? LATENT
                            : !settings->diffusion          ? PIXELS
@@ -339,25 +340,29 @@ static bool has_same_name(const char *key, const char *one, const char *other) {
     return strcmp(ORW_REDACTED(key, one ? one : ""), ORW_REDACTED(key, other ? other : "")) == 0;
 }
 
-/* Has version 0.4.0 begun this very run in --out? Its source and its reward may have moved since. */
-static orw_status find_earlier_run(const tune_request *request, const orw_dictionary *given, bool *found) {
+/* Has an earlier version begun this very run in --out? Its source and its reward may have moved since. */
+static orw_status find_earlier_run(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
     const char *path = ORW_FORMAT("%s/tune.conf", request->out), *source = request->source;
     ORW_LOCAL(orw_free) char *text = NULL;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *then = NULL, *now = NULL;
-    if (orw_text_read(path, 1 << 20, &text) != ORW_OK || !strstr(text, TUNE_HEADING) || strstr(text, TUNE_DEFAULTS))
+    if (orw_text_read(path, 1 << 20, &text) != ORW_OK || !strstr(text, TUNE_HEADING) ||
+        (strstr(text, TUNE_DEFAULTS) && strstr(text, "\nweight.best_of = ")))
         return ORW_OK;
     ORW_CALL(orw_dictionary_create(&then));
     ORW_CALL(orw_dictionary_create(&now));
-    ORW_CALL(orw_tune_read_keys(path, then));
+    const orw_status status = orw_tune_read_keys(path, then);
+    if (status != ORW_OK) return strstr(text, TUNE_DEFAULTS) ? ORW_OK : status; /* a damaged file is rewritten */
     ORW_CALL(set_reward(request, now));
     ORW_CALL(orw_dictionary_add(now, given));
     const char *data = orw_dictionary_get(then, "data.set"), *colon = data ? strchr(data, ':') : NULL;
     if (strncmp(source, "table:", 6) == 0 || strncmp(source, "folder:", 7) == 0) source = strchr(source, ':') + 1;
-    *found = has_same_name("base.init", source, orw_dictionary_get(then, "base.init")) ||
-             (colon && has_same_name("base.init", source, colon + 1));
+    bool found = has_same_name("base.init", source, orw_dictionary_get(then, "base.init")) ||
+                 (colon && has_same_name("base.init", source, colon + 1));
     for (const char *const *key = (const char *const[]){"reward", "reward.text", NULL}; *key; key++)
-        *found &=
+        found &=
             request->keep_scores || has_same_name(*key, orw_dictionary_get(now, *key), orw_dictionary_get(then, *key));
+    settings->earlier_defaults = found && !strstr(text, TUNE_DEFAULTS);
+    settings->begun_without_target = found;
     return ORW_OK;
 }
 
@@ -368,8 +373,9 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_tune_assign_keys(&request->set, given));
     if (request->prompts && orw_model_text_input(request->source) != ORW_READS_ENCODED)
         ORW_CALL(orw_tune_read_prompts(request->prompts, given));
-    ORW_CALL(find_earlier_run(request, given, &settings->earlier_defaults));
+    ORW_CALL(find_earlier_run(request, given, settings));
     ORW_CALL(set_source(request, given, settings));
+    ORW_CALL(orw_tune_set_target(request, given, settings));
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
     int default_rounds = 0;

@@ -6,7 +6,7 @@
 
 #include "../table.h"
 #include "orw/store.h"
-#include "tune.h"
+#include "selection.h"
 
 /* The finite rewards of a samples file, in ascending order. */
 typedef struct rewards {
@@ -122,6 +122,16 @@ static orw_status print_failures(FILE *to, const orw_dictionary *about, const tu
     return ORW_OK;
 }
 
+/* A run that has come to rest ends before its last round. */
+static orw_status count_planned(const tune_settings *settings, const tune_run *run, long *calls) {
+    ORW_LOCAL(orw_cli_table_free) cli_table table = {0};
+    *calls = settings->calls;
+    if (orw_tune_best_of(settings) == 0) return ORW_OK;
+    ORW_CALL(orw_cli_table_read(ORW_FORMAT("%s/run.h5", run->folder), "metrics", &table));
+    *calls = orw_calls_planned(&settings->schedule, (long)table.rows);
+    return ORW_OK;
+}
+
 static orw_status print_calls(FILE *to, const tune_settings *settings, const tune_run *run, double spread) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     ORW_CALL(orw_dictionary_create(&about));
@@ -130,6 +140,8 @@ static orw_status print_calls(FILE *to, const tune_settings *settings, const tun
     const char *in_table = orw_dictionary_get(about, "best_reward_in_table");
     const char *evaluated_on = orw_dictionary_get(about, "evaluated_on");
     const long counted = orw_calls_counted(run->folder);
+    long planned;
+    ORW_CALL(count_planned(settings, run, &planned));
     if (evaluated_on) fprintf(to, "%-15sthese compare %s\n", "", evaluated_on);
     if (best) {
         const double gain = in_table ? fabs(atof(best) - atof(in_table)) : 0;
@@ -142,7 +154,7 @@ static orw_status print_calls(FILE *to, const tune_settings *settings, const tun
     else if (counted && orw_dictionary_get(settings->keys, "finetune.call_limit"))
         fprintf(to, "%-15sat most %ld\n", "reward calls", counted);
     else
-        fprintf(to, "%-15sat most %ld%s\n", "reward calls", settings->calls,
+        fprintf(to, "%-15sat most %ld%s\n", "reward calls", planned,
                 run->resumed ? ", and some again for each restart" : "");
     return print_failures(to, about, run);
 }
@@ -178,6 +190,7 @@ static orw_status print_comparison(FILE *to, const tune_request *request, const 
     print_rewards(to, &before, &after, sign, settings->table);
     if (!settings->table) ORW_CALL(print_diversity(to, "diversity", "the", run->folder));
     print_quality(to, run->quality);
+    ORW_CALL(orw_tune_print_target(to, settings, run));
     ORW_CALL(print_calls(to, settings, run, standard_error(&before)));
     return *run->control ? print_control(to, settings, run, &after, sign) : ORW_OK;
 }

@@ -27,6 +27,8 @@ static const char usage[] =
     "  --minimise           a smaller reward is better\n"
     "  --text TEXT          in place of REWARD: what the pictures should show, as SigLIP judges it\n"
     "  --prompts FILE       a prompt a line: samples are drawn under them in turn, and the reward gets each one's\n"
+    "  --best-of N          aim for samples as good as the best of N of the base model; a larger N leaves less\n"
+    "                       diversity (default 20 for a latent flow). 0: no such limit, for the highest reward\n"
     "  --alpha A            a fixed strength of the regulariser; a larger one stays nearer the base model\n"
     "  --seed S             the seed of fine-tuning (default 1)\n"
     "  --fix CONSTRAINT     fix or bound a column: age=28, cement=200..400, 'water<=180'; may be repeated\n"
@@ -68,7 +70,7 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
     if (!texts || !command || !lists) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
     const char *with_lists = ORW_FORMAT("/proc/self/fd/%d", fileno(lists));
     const char **word = mempcpy(command, fixed, sizeof fixed);
-    orw_tune_print_key(lists, "inherit", settings->defaults);
+    if (settings->table) orw_tune_print_key(lists, "inherit", settings->defaults);
     for (int i = 0; i < keys; i++) {
         const char *key, *value;
         orw_dictionary_at(settings->keys, i, &key, &value);
@@ -249,9 +251,10 @@ static void end_with_caller(void) {
 
 int orw_cli_tune(int argc, char **argv) {
     end_with_caller();
-    tune_request request = {.jobs = orw_allocation_cores()};
+    tune_request request = {.best_of = -1, .jobs = orw_allocation_cores()};
     const orw_cli_option options[] = {{"--out", ORW_CLI_TEXT, &request.out, 0, 0},
                                       {"--calls", ORW_CLI_INT, &request.calls, 1, 1000000000},
+                                      {"--best-of", ORW_CLI_INT, &request.best_of, 0, 10000},
                                       {"--minimise", ORW_CLI_SWITCH, &request.minimise, 0, 0},
                                       {"--minimize", ORW_CLI_SWITCH, &request.minimise, 0, 0},
                                       {"--text", ORW_CLI_TEXT, &request.text, 0, 0},

@@ -20,7 +20,8 @@ typedef struct tune_request {
     const char *source, *reward, *out;
     const char *text, *prompts, *alpha, *seed, *scores;
     orw_cli_texts set, fix, types, drop;
-    int calls; /* 0: the default */
+    int calls;   /* 0: the default */
+    int best_of; /* -1: the default */
     int jobs;
     bool minimise, control, prepare, keep_scores, allow_change;
 } tune_request;
@@ -32,6 +33,8 @@ typedef struct tune_settings {
     bool table;                   /* the samples are designs */
     bool diffusion;               /* the base model is one of diffusers */
     bool lora;                    /* adapters are trained, and go into TUNE_LORA */
+    bool latent;                  /* it is a flow of latents or arrays */
+    bool begun_without_target;    /* --out has this run, from a version without weight.best_of */
     bool earlier_defaults;        /* those of 0.4.0 */
     const char *length_key;       /* the one key that a larger budget changes */
     long calls;                   /* of the reward, at most, in a run that is not interrupted */
@@ -44,12 +47,13 @@ typedef struct tune_run {
     char folder[ORW_OUTPUT];  /* its results */
     char control[ORW_OUTPUT]; /* those of its control; empty: it has none */
     bool complete;
-    bool control_left;           /* the control was not complete when this command began */
-    bool resumed;                /* it starts from a checkpoint, or from the end of a shorter run */
-    bool reported;               /* report.html is up to date */
-    bool exported;               /* so is the folder for diffusers */
-    char quality[ORW_FORMATTED]; /* lines of the summary; may be empty */
-    orw_cost cost;               /* of the jobs that are not complete; 0 seconds: unknown */
+    bool control_left;                    /* the control was not complete when this command began */
+    bool resumed;                         /* it starts from a checkpoint, or from the end of a shorter run */
+    bool reported;                        /* report.html is up to date */
+    bool exported;                        /* so is the folder for diffusers */
+    char quality[ORW_FORMATTED];          /* lines of the summary; may be empty */
+    char selected_quality[ORW_FORMATTED]; /* the line that compares it with selection; likewise */
+    orw_cost cost;                        /* of the jobs that are not complete; 0 seconds: unknown */
 } tune_run;
 
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
@@ -59,6 +63,9 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
 orw_status orw_tune_read_prompts(const char *path, orw_dictionary *keys);
 /* The defaults and the files of the driver sd3, for the model file `path`. */
 orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings);
+
+/* target.c: changes the source's defaults for --best-of, and adds that to the `given` keys. */
+orw_status orw_tune_set_target(const tune_request *request, orw_dictionary *given, tune_settings *settings);
 
 /* rate.c: for finetune.rate, from a few passes of the network. */
 orw_status orw_tune_choose_rate(const orw_network *network, float *values, double *rate);

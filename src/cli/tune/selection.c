@@ -1,0 +1,187 @@
+/* selection.c - the best of N base samples, estimated from the base model's evaluation without another reward call. */
+#include "selection.h"
+
+#include <math.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "orw/data.h"
+#include "orw/private/dataset.h"
+#include "orw/store.h"
+
+enum { FEWEST = 8 }; /* effective samples that give a variance */
+
+/* The last evaluation of a run: pictures or arrays. */
+typedef struct evaluation {
+    orw_samples pictures;
+    orw_sheet *arrays;
+    int count;
+    size_t D;
+    const double *reward; /* [count]; NULL: none */
+    const float *prompt;  /* [count], or the class; NULL: none */
+} evaluation;
+
+static void clear_evaluation(evaluation *self) {
+    orw_samples_free(&self->pictures);
+    orw_samples_free_rows(&self->arrays);
+}
+
+static orw_status read_evaluation(const char *folder, evaluation *self) {
+    const char *path = ORW_FORMAT("%s/samples/final.h5", folder);
+    const orw_samples *pictures = &self->pictures;
+    ORW_CALL(orw_samples_read_rows(path, &self->arrays));
+    if (self->arrays) {
+        self->count = self->arrays->count;
+        self->D = orw_columns_width(self->arrays->columns);
+        self->prompt = self->arrays->classes;
+        for (int i = 0; i < self->arrays->extras; i++)
+            if (strcmp(self->arrays->extra_names[i], "reward") == 0) self->reward = self->arrays->extra[i];
+        return ORW_OK;
+    }
+    ORW_CALL(orw_samples_read(path, &self->pictures));
+    self->count = pictures->count;
+    self->D = (size_t)pictures->height * (size_t)pictures->width * (size_t)pictures->channels;
+    self->prompt = pictures->prompt ? pictures->prompt : pictures->class_of;
+    self->reward = pictures->reward;
+    return ORW_OK;
+}
+
+/* A sample among the base samples of its prompt that have a score. */
+typedef struct rank {
+    int below, equal, count;
+} rank;
+
+static rank rank_of(const evaluation *base, const evaluation *own, int i) {
+    rank found = {0};
+    for (int j = 0; j < base->count && isfinite(own->reward[i]); j++) {
+        if (!isfinite(base->reward[j]) || (base->prompt && own->prompt && base->prompt[j] != own->prompt[i])) continue;
+        found.below += base->reward[j] < own->reward[i];
+        found.equal += base->reward[j] == own->reward[i];
+        found.count++;
+    }
+    return found;
+}
+
+static double wins_of(rank r) {
+    return (r.below + 0.5 * r.equal) / r.count;
+}
+
+/* NaN: no sample can be compared. */
+static double win_rate(const evaluation *base, const evaluation *tuned) {
+    double wins = 0, count = 0;
+    for (int i = 0; i < tuned->count; i++) {
+        const rank r = rank_of(base, tuned, i);
+        if (r.count) wins += wins_of(r), count++;
+    }
+    return count > 0 ? wins / count : NAN;
+}
+
+/* Sets the chances for the best of n, and returns its win rate. */
+static double select_best(const rank *ranks, double n, tune_selection *self) {
+    double sum = 0, wins = 0;
+    for (int i = 0; i < self->count; i++) {
+        const rank r = ranks[i];
+        if (!r.count) continue;
+        const double tied = pow((double)(r.below + r.equal) / r.count, n) - pow((double)r.below / r.count, n);
+        self->chance[i] = tied * r.count / r.equal;
+        sum += self->chance[i];
+        wins += self->chance[i] * wins_of(r);
+    }
+    for (int i = 0; i < self->count; i++) self->chance[i] /= sum;
+    return wins / sum;
+}
+
+static void find_best_of(const rank *ranks, double wins, tune_selection *self) {
+    double low = 1, high = 1;
+    for (int i = 0; i < self->count; i++) high = fmax(high, ranks[i].count / 2.0);
+    self->at_least = wins > 0.5 && select_best(ranks, high, self) <= wins;
+    for (int step = 0; step < 30; step++) {
+        const double middle = sqrt(low * high);
+        *(select_best(ranks, middle, self) < wins || self->at_least ? &low : &high) = middle;
+    }
+    self->best_of = low;
+}
+
+/* Summed over elements, and unbiased. chance[count] has the sum 1; NULL: all are equal. */
+static double variance_of(const evaluation *base, const double *chance) {
+    double variance = 0, squares = 0;
+    for (size_t d = 0; d < base->D; d++) {
+        double mean = 0, square = 0;
+        for (int i = 0; i < base->count; i++) {
+            const size_t at = (size_t)i * base->D + d;
+            const double x = base->arrays ? (double)base->arrays->rows[at] : (double)base->pictures.pixels[at];
+            const double weight = chance ? chance[i] : 1.0 / base->count;
+            mean += weight * x;
+            square += weight * x * x;
+            squares += d == 0 ? weight * weight : 0;
+        }
+        variance += square - mean * mean;
+    }
+    return variance / (1 - squares);
+}
+
+orw_status orw_tune_select(const tune_run *run, tune_selection *selection) {
+    ORW_LOCAL(clear_evaluation) evaluation base = {0}, tuned = {0};
+    *selection = (tune_selection){.variance = NAN};
+    ORW_CALL(read_evaluation(ORW_FORMAT("%s/../base", run->folder), &base));
+    ORW_CALL(read_evaluation(run->folder, &tuned));
+    const double wins = base.reward && tuned.reward ? win_rate(&base, &tuned) : NAN;
+    if (isnan(wins)) return ORW_OK;
+    ORW_LOCAL(orw_free) rank *ranks = calloc((size_t)base.count, sizeof *ranks);
+    selection->chance = calloc((size_t)base.count, sizeof *selection->chance);
+    if (!ranks || !selection->chance) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    selection->count = base.count;
+    for (int i = 0; i < base.count; i++) ranks[i] = rank_of(&base, &base, i);
+    find_best_of(ranks, wins, selection);
+    double squares = 0;
+    for (int i = 0; i < base.count; i++) squares += selection->chance[i] * selection->chance[i];
+    selection->effective = 1 / squares;
+    if (selection->effective >= FEWEST)
+        selection->variance = variance_of(&base, selection->chance) / variance_of(&base, NULL);
+    return ORW_OK;
+}
+
+void orw_tune_selection_clear(tune_selection *selection) {
+    free(selection->chance);
+    selection->chance = NULL;
+}
+
+/* Systematic resampling: sample i of the folder's evaluation stands there about count * chance[i] times. */
+static orw_status write_resampled(const char *folder, const tune_selection *selection, const char *path) {
+    ORW_LOCAL(clear_evaluation) evaluation from = {0};
+    ORW_CALL(read_evaluation(folder, &from));
+    const orw_samples *pictures = &from.pictures;
+    ORW_LOCAL(orw_free) uint8_t *pixels = malloc((size_t)selection->count * from.D);
+    if (!pixels) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    double passed = selection->chance[0];
+    for (int k = 0, i = 0; k < selection->count; k++) {
+        while (passed < (k + 0.5) / selection->count && i + 1 < selection->count) passed += selection->chance[++i];
+        memcpy(pixels + (size_t)k * from.D, pictures->pixels + (size_t)(i % from.count) * from.D, from.D);
+    }
+    return orw_npy_write(path, selection->count, pictures->height, pictures->width, pictures->channels, pixels);
+}
+
+orw_status orw_tune_write_selected(const tune_run *run, const tune_selection *selection, const char *selected,
+                                   const char *tuned) {
+    ORW_CALL(write_resampled(ORW_FORMAT("%s/../base", run->folder), selection, selected));
+    return write_resampled(run->folder, selection, tuned);
+}
+
+int orw_tune_best_of(const tune_settings *settings) {
+    const char *text = orw_dictionary_get(settings->keys, "weight.best_of");
+    return text ? (int)atof(text) : 0;
+}
+
+orw_status orw_tune_print_target(FILE *to, const tune_settings *settings, const tune_run *run) {
+    ORW_LOCAL(orw_tune_selection_clear) tune_selection found = {0};
+    if (orw_tune_best_of(settings) == 0) return ORW_OK;
+    ORW_CALL(orw_tune_select(run, &found));
+    if (found.best_of == 0) return ORW_OK;
+    fprintf(to, "%-15sa tuned sample wins as often as the best of %s%.*f base samples; --best-of was %d\n", "selection",
+            found.at_least ? "at least " : "", found.best_of < 9.95, found.best_of, orw_tune_best_of(settings));
+    if (isfinite(found.variance))
+        fprintf(to, "%-15ssamples that are selected so have %.0f%% of the base model's variance (from about %.0f)\n",
+                "", 100 * found.variance, found.effective);
+    if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
+    return ORW_OK;
+}

@@ -1,0 +1,29 @@
+/* selection.h - what the summary holds a tuned model against: keeping the best of N base samples, at the N that wins as
+ * often. */
+#ifndef ORW_CLI_TUNE_SELECTION_H
+#define ORW_CLI_TUNE_SELECTION_H
+
+#include "tune.h"
+
+typedef struct tune_selection {
+    double best_of;   /* N; 0: the evaluations have too few scores */
+    bool at_least;    /* the base samples are too few to tell a larger N */
+    double effective; /* number of base samples that the rest is estimated from */
+    double variance;  /* of selected samples, over the base model's; NaN: too few */
+    int count;        /* of the base samples */
+    double *chance;   /* [count], of each to be selected; their sum is 1 */
+} tune_selection;
+
+/* From the last evaluations of the base model and the run. Samples are compared within their class or prompt. Clear it
+ * after a failure too. */
+orw_status orw_tune_select(const tune_run *run, tune_selection *selection);
+void orw_tune_selection_clear(tune_selection *selection);
+/* Two files of NumPy for a judge: selected pictures, and tuned ones that repeat as often, since a distance depends on
+ * the number of different samples. */
+orw_status orw_tune_write_selected(const tune_run *run, const tune_selection *selection, const char *selected,
+                                   const char *tuned);
+/* The summary's lines on the target; none in a run without one. */
+orw_status orw_tune_print_target(FILE *to, const tune_settings *settings, const tune_run *run);
+int orw_tune_best_of(const tune_settings *settings); /* the target's N; 0: none */
+
+#endif

@@ -1,0 +1,38 @@
+# shellcheck shell=sh
+# tune_target.t - --best-of of orw tune: the keys that it stands for, earlier folders, and the summary's lines.
+. "$ORW_ROOT/tests/tap.sh"
+orw=$BUILD/bin/orw
+keys() { # keys 'KEY...' ARGUMENT...: their values in tune.conf
+    wanted=$1
+    shift
+    "$orw" tune "$@" --out planned --prepare > log 2>&1 || cat log
+    for key in $wanted; do sed -n "s/^$key = //p" planned/tune.conf | grep . || echo none; done | xargs
+}
+target='weight.best_of weight.base_ess finetune.target_distance'
+
+is "$(keys "$target finetune.patience" digits-latent brightness)" "20 0.05 0 5" "a latent flow has a target"
+is "$(keys "$target finetune.patience" digits-latent brightness --best-of 50 --calls 9000)" "50 0.05 0 0" "--best-of moves it, and --calls are spent"
+is "$(keys "$target" digits-latent brightness --best-of 0)" "0 0.05 0" "0 lifts it, and no distance takes its place"
+is "$(keys "$target" digits-latent brightness --set run.main.method=raft)" "0 none 0.32" "another method goes without"
+is "$(keys "$target" digits-latent brightness --best-of 8 --alpha 0.3)" "8 0 0" "an --alpha beside it holds in every round"
+is "$(keys "$target" digits brightness)" "none none 0.03" "a flow in pixels has none"
+is "$(keys "$target weight.base_samples" digits brightness --best-of 8)" "8 none 0 256" "unless it is asked for"
+fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/beams.csv" brightness --best-of 8 --out refused
+
+keys '' digits-latent brightness --set run.main.method=raft > log
+sed -i '/^weight.best_of/d' planned/tune.conf
+is "$(keys "$target" digits-latent brightness)" "none none 0.32" "a folder from before the target keeps its defaults"
+is "$(keys "$target" digits-latent jpeg_size)" "20 0.05 0" "but not for another reward"
+
+mkdir broken # the report fails, which saves its time
+ln -s /bin/false broken/bash
+PATH=$PWD/broken:$PATH run "$orw" tune digits-latent brightness --out tuned --jobs 1 --best-of 3 --set finetune.batch=128 \
+    --set finetune.decay_rounds=12 --set finetune.updates_per_round=16 --set evaluate.count=256
+is "$status $(sed -n 's/^reward calls *//p' tap.out)" "0 at most 2440" "a run at rest leaves the rest of the default budget" || tap_show stdout "$out"
+wins=$(sed -n 's/^win rate.* \([0-9]*\)% .*/\1/p' tap.out)
+reached=$(sed -n 's/^selection.* best of \([0-9.]*\) base samples; --best-of was 3$/\1/p' tap.out)
+is "$(awk -v w="$wins" -v n="$reached" 'BEGIN { print ((100 * n / (n + 1) - w) ^ 2 < 2), (n > 2 && n < 4.5) }')" "1 1" \
+    "the summary names the N of its win rate, $reached, which is near the target"
+like "$out" 'selected so have 1[01][0-9]% of the base' "bold digits that are selected vary more than the base model's"
+like "$out" 'their distance to real digits.* is 0\.[0-9]*, and .* tuned samples 0\.' "and the judge sees them too"
+done_testing

@@ -1,0 +1,104 @@
+/* test_target.c - the weights of weight.best_of against their definition, on rewards whose ranks are known. */
+#include "../../src/loop/target.h"
+#include "../fixture.h"
+#include "orw/local.h"
+
+enum { BATCH = 400, N = 16 };
+static const char *const settings[] = {"weight.best_of=16", NULL};
+
+typedef double (*reward_rule)(int prompt, double quantile);
+
+typedef struct weighed {
+    double tau, share, win_rate, short_share;
+    double mean_log[2]; /* weighted, of the quantile; by prompt */
+    float weight[BATCH];
+} weighed;
+
+/* Sample i has the quantile of the base model at which the best of `best_of` has the quantile (i + 1/2) / BATCH. */
+static double quantile_of(int i, int prompts, double best_of) {
+    return pow((floor((double)i / prompts) + 0.5) * prompts / BATCH, 1 / best_of);
+}
+
+/* A reward of NaN is a failure, which finetune.on_nan = worst has replaced by a reward above all of the base model's.
+ */
+static void score(orw_batch *batch, reward_rule rule, double best_of) {
+    for (int i = 0; i < BATCH; i++) {
+        batch->part[i] = rule(i % batch->groups, quantile_of(i, batch->groups, best_of));
+        batch->reward[i] = isnan(batch->part[i]) ? 99 : batch->part[i];
+    }
+}
+
+static orw_status weigh(fixture *self, reward_rule rule, int prompts, double best_of, double share, weighed *found) {
+    static const orw_column columns[] = {{"round", "", ""}, {"prompt", "", ""}, {"reward", "", ""}, ORW_COLUMNS_END};
+    const orw_place place = fixture_place(self, "target", "target");
+    const orw_plan plan = {.batch = BATCH, .shards = 1, .per_shard = BATCH, .last = 1};
+    orw_reward reward = {.name = "rule"};
+    const orw_rewards rewards = orw_rewards_only(&reward);
+    ORW_LOCAL(orw_batch_destroy) orw_batch *batch = NULL;
+    ORW_LOCAL(orw_table_destroy) orw_table *base = NULL;
+    ORW_CALL(orw_batch_create(&plan, 1, &batch));
+    ORW_CALL(orw_batch_set_parts(batch, 1));
+    ORW_CALL(orw_table_create("base_rewards", columns, &base));
+    const orw_finetune_setup setup = {.place = &place, .rewards = &rewards};
+    orw_finetune_state state = {.setup = &setup, .batch = batch, .base_rewards = base};
+    batch->groups = prompts;
+    score(batch, rule, 1);
+    ORW_CALL(orw_target_collect(&state));
+    score(batch, rule, best_of);
+    ORW_CALL(orw_target_weigh(&state, batch, share));
+    *found = (weighed){.tau = batch->tau,
+                       .share = orw_effective_sample_size(batch->weight, BATCH) / BATCH,
+                       .win_rate = state.target.win_rate,
+                       .short_share = state.target.short_share};
+    memcpy(found->weight, batch->weight, sizeof found->weight);
+    for (int i = 0; i < BATCH; i++)
+        found->mean_log[i % prompts] += batch->weight[i] * log(quantile_of(i, prompts, best_of)) * prompts / BATCH;
+    return ORW_OK;
+}
+
+/* The prompts' rewards differ in scale and offset. */
+static double smooth(int prompt, double quantile) {
+    return prompt ? 1e9 + 1e6 * quantile : exp(20 * quantile);
+}
+
+static double passes(int prompt, double quantile) {
+    (void)prompt;
+    return quantile > 0.4;
+}
+
+static double fails_low(int prompt, double quantile) {
+    (void)prompt;
+    return quantile < 0.7 ? NAN : quantile;
+}
+
+static void test_tau(fixture *self) {
+    weighed w = {0};
+    for (const double *from = (const double[]){1, 8, 24, 0}; *from; from++) {
+        const bool made = weigh(self, smooth, 1, *from, 0.01, &w) == ORW_OK;
+        ok(made && fabs(w.tau - (N - *from)) < 0.8, "from the best of %g, tau is about %g: %g", *from, N - *from,
+           w.tau);
+        ok(fabs(w.win_rate - *from / (*from + 1)) < 0.003 && w.short_share == 0, "the win rate is %g", w.win_rate);
+    }
+    ok(weigh(self, smooth, 1, 1, 0.5, &w) == ORW_OK && fabs(w.share - 0.5) < 1e-4 && w.short_share == 1,
+       "tempered weights fall short");
+    ok(fabs(w.tau - (1 + sqrt(2))) < 0.03, "at the tau where (2 tau + 1) / (tau + 1)^2 is a half: %g", w.tau);
+}
+
+static void test_rewards(fixture *self) {
+    weighed w = {0};
+    ok(weigh(self, smooth, 2, 8, 0.5, &w) == ORW_OK, "two prompts are weighed");
+    for (int p = 0; p < 2; p++) ok(fabs(w.mean_log[p] + 1.0 / N) < 0.005, "each to its own target: %g", w.mean_log[p]);
+    ok(weigh(self, passes, 1, 1, 0.5, &w) == ORW_OK && w.weight[0] == 0 && w.weight[BATCH / 2] == w.weight[BATCH - 1],
+       "samples that tie at the top share all the weight");
+    ok(weigh(self, fails_low, 1, 8, 0.5, &w) == ORW_OK && w.weight[0] < 0.01 && w.weight[BATCH - 1] > 1,
+       "a failure ranks last, whatever stands for it");
+}
+
+static void tests(fixture *self) {
+    test_tau(self);
+    test_rewards(self);
+}
+
+int main(int argc, char **argv) {
+    return fixture_main(argc, argv, "target", settings, "4", tests);
+}
