@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "orw/home.h"
 #include "orw/labels.h"
 #include "orw/local.h"
 #include "orw/private/described.h"
@@ -80,7 +81,7 @@ orw_status orw_prompted_make(const orw_prompting *how, const orw_model *model, o
 
 const orw_option orw_prompted_options[] = {
     {"base.prompts", ORW_TEXT, "", "", 0, 0, NULL,
-     "prompts with a vertical bar between them, in double quotes if they have one. A text-to-image pipeline or a model "
+     "prompts with a vertical bar between them, or file:PATH with a prompt a line. A text-to-image pipeline or a model "
      "of scenes reads them, and an orw.Flow keeps the conditions of these names. A U-Net gets an input for texts, as "
      "by orw condition, and clip.model reads them. Needs data.set = none",
      ORW_STAGE_LATER ORW_STAGE_BASE},
@@ -100,16 +101,31 @@ bool orw_prompted_is_asked(const orw_config *config) {
     return !orw_is_torch_source(model) && orw_model_text_input(model) != ORW_READS_CAPTIONS;
 }
 
+/* A repeated line counts once. */
+static orw_status read_file(const char *path, orw_prompt_list *list) {
+    enum { MOST_BYTES = 60000 }; /* of the names of a model's classes */
+    size_t bytes = 0;
+    int kept = 0;
+    ORW_CALL(orw_prompt_list_read(orw_home_expand(path), list));
+    for (int i = 0; i < list->count && bytes <= MOST_BYTES; i++) {
+        int first = 0;
+        while (first < kept && strcmp(list->text[first], list->text[i]) != 0) first++;
+        if (first < kept) continue;
+        bytes += (kept > 0) + strlen(list->text[i]);
+        list->text[kept++] = list->text[i];
+    }
+    list->count = kept;
+    if (bytes <= MOST_BYTES) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: found too much text, expected at most %d bytes of prompts", path, MOST_BYTES);
+}
+
 orw_status orw_prompted_split(const char *all, orw_prompt_list *list) {
+    if (strncmp(all, "file:", strlen("file:")) == 0) return read_file(all + strlen("file:"), list);
     list->memory = strdup(all);
     list->text = malloc((strlen(all) + 1) * sizeof *list->text);
     if (!list->memory || !list->text) return orw_error(ORW_ERR_SYSTEM, "base.prompts: no memory");
     for (char *rest = *all ? list->memory : NULL; rest; list->count++) {
-        char *item = rest + strspn(rest, " \t");
-        const char *closing = *item == '"' ? orw_text_closing_quote(item) : NULL;
-        rest = closing ? item + (closing - item) : item;
-        strsep(&rest, "|");
-        list->text[list->count] = orw_text_item(item);
+        list->text[list->count] = orw_text_item(strsep(&rest, "|"));
         if (!*list->text[list->count])
             return orw_error(ORW_ERR_INPUT, "base.prompts: prompt %d is empty, expected a text", list->count + 1);
     }

@@ -1,4 +1,5 @@
 /* classes.c - the images, where there are any, and the model that fine-tuning starts from. */
+#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -168,7 +169,8 @@ static orw_status parse_captions(const orw_network *network, orw_classes *own) {
 static orw_status learn_prompts(orw_experiment *self, orw_classes *own) {
     ORW_LOCAL(orw_model_clear) orw_model model = {.network = NULL};
     const char *all = orw_prompted_text(self->program->config);
-    char path[ORW_PATH], digest[ORW_SHA256_TEXT];
+    char path[ORW_PATH];
+    uint64_t digest = 0;
     orw_prompt_list list = {.count = 0};
     const orw_status status = orw_prompted_split(all, &list);
     own->texts = list.text, own->names = list.memory;
@@ -183,8 +185,8 @@ static orw_status learn_prompts(orw_experiment *self, orw_classes *own) {
     if (!own->tokens) return orw_error(ORW_ERR_SYSTEM, "no memory for %d prompts", list.count);
     ORW_CALL(orw_given_load(self->program->config, "base.init", path, &model));
     ORW_CALL(parse_captions(model.network, own));
-    ORW_CALL(orw_sha256_bytes(all, strlen(all), digest));
-    snprintf(self->images.parents, sizeof self->images.parents, "data = none\nprompts = %s\n", digest);
+    for (int i = 0; i < list.count; i++) digest = orw_digest(list.text[i], strlen(list.text[i]) + 1, digest);
+    snprintf(self->images.parents, sizeof self->images.parents, "data = none\nprompts = %016" PRIx64 "\n", digest);
     self->host.condition_width = ORW_CAPTION_TOKENS;
     return orw_dictionary_set(self->program->about, "prompts.count", "%d", list.count);
 }

@@ -196,6 +196,12 @@ static orw_status set_reward(const tune_request *request, orw_dictionary *keys) 
 
 /* ---------------------------------------------------------------- options --------------------------------------- */
 
+static orw_status set_prompts(const char *file, orw_dictionary *given) {
+    if (orw_dictionary_get(given, "base.prompts"))
+        return orw_error(ORW_ERR_INPUT, "--prompts: found with base.prompts, expected one of them");
+    return orw_dictionary_set(given, "base.prompts", "file:%s", file);
+}
+
 static orw_status set_list(orw_dictionary *keys, const char *key, const orw_cli_texts *items) {
     for (int i = 0; i < items->count; i++)
         ORW_CALL(orw_dictionary_set(keys, key, "%s%s%s", i ? orw_dictionary_get(keys, key) : "", i ? ", " : "",
@@ -372,7 +378,7 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_dictionary_create(&given));
     ORW_CALL(orw_tune_assign_keys(&request->set, given));
     if (request->prompts && orw_model_text_input(request->source) != ORW_READS_ENCODED)
-        ORW_CALL(orw_tune_read_prompts(request->prompts, given));
+        ORW_CALL(set_prompts(request->prompts, given));
     ORW_CALL(find_earlier_run(request, given, settings));
     ORW_CALL(set_source(request, given, settings));
     ORW_CALL(orw_tune_set_target(request, given, settings));

@@ -57,8 +57,7 @@ static void close_file(FILE **file) {
 }
 
 /* The output of `orw run --plan --cost`. The keys go on its command line, since nothing is written before they are
- * known to be valid. A list of prompts or of many columns, which may be too long for an argument, goes into a file in
- * memory. */
+ * known to be valid. A list of many columns, which is too long for an argument, goes into a file in memory. */
 static int ask_for_plan(const tune_request *request, const tune_settings *settings, const tune_run *run,
                         char **answer) {
     enum { FIXED = 7 };
@@ -70,12 +69,11 @@ static int ask_for_plan(const tune_request *request, const tune_settings *settin
     if (!texts || !command || !lists) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
     const char *with_lists = ORW_FORMAT("/proc/self/fd/%d", fileno(lists));
     const char **word = mempcpy(command, fixed, sizeof fixed);
-    if (settings->table) orw_tune_print_key(lists, "inherit", settings->defaults);
+    orw_tune_print_key(lists, "inherit", settings->defaults);
     for (int i = 0; i < keys; i++) {
         const char *key, *value;
         orw_dictionary_at(settings->keys, i, &key, &value);
-        if (strcmp(key, "base.prompts") == 0 ||
-            (settings->table && strlen(value) > ORW_OUTPUT && orw_is_choice("data.types|data.fix", key))) {
+        if (settings->table && strlen(value) > ORW_OUTPUT && orw_is_choice("data.types|data.fix", key)) {
             orw_tune_print_key(lists, key, value);
             command[2] = with_lists;
         } else {

@@ -59,9 +59,7 @@ typedef struct tune_run {
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings);
 
-/* prompts.c: the lines of --prompts as the value of base.prompts, each once. */
-orw_status orw_tune_read_prompts(const char *path, orw_dictionary *keys);
-/* The defaults and the files of the driver sd3, for the model file `path`. */
+/* sd3.c: the defaults and the files of that driver, for the model file `path`. */
 orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings);
 
 /* target.c: changes the source's defaults for --best-of, and adds that to the `given` keys. */
