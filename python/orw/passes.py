@@ -62,12 +62,14 @@ class Passes:
                 parameter.data = values
             for module in self.training:
                 vars(module)["training"] = False
+            torch.clear_autocast_cache()  # which knows a parameter by its identity
             yield
         finally:
             for parameter, values in zip(self.parameters, own):
                 parameter.data = values
             for module in self.training:
                 vars(module)["training"] = True
+            torch.clear_autocast_cache()
 
     def view(self, count: int, shape: tuple[int, ...], channels_last: bool) -> Any:
         flat = self.arrays[2 * count : count * (2 + math.prod(shape))]
