@@ -11,7 +11,7 @@ import torch
 import xxhash
 
 from .flow import Flow, unwrapped
-from .parts import Parts, digest
+from .parts import Parts, bytes_of, digest, has_numbers
 from .prompts import MOST_BYTES
 from .worker.errors import Refusal
 
@@ -65,6 +65,8 @@ def try_flow(flow: Flow) -> tuple[tuple[int, ...], int]:
             second = flow.predict(t, x, labels, like)
         if differ(first, second):
             raise Refusal("the network gives two results for one input, expected no random numbers in it")
+        if differ(first[0], flow.predict(t, torch.stack([x[0], 1 - x[1]]), labels, like)[0]):
+            raise Refusal("the network's result for a sample depends on the rest of the batch, expected a function of each sample alone")
         shape = tuple(checked(unwrapped(flow.decoder(x.to(like.dtype))), "the decoder", None).shape[1:]) if flow.decoder else flow.shape
     return shape or (1,), sum(counts) // TRIED
 
@@ -75,7 +77,7 @@ def digest_of_weights(network: Any) -> str:
     for value in network.state_dict(keep_vars=True).values():
         if torch.is_tensor(value):
             total.update(repr((tuple(value.shape), id(value) in trained)).encode())
-            total.update(b"" if id(value) in trained else value.detach().cpu().contiguous().reshape(-1).view(torch.uint8).numpy())
+            total.update(b"" if id(value) in trained or not has_numbers(value) else bytes_of(value))
     return str(total.hexdigest())
 
 
@@ -88,7 +90,7 @@ def dimensions(shape: tuple[int, ...], pictures: bool, names: tuple[str, str, st
 
 def schedule_of(flow: Flow) -> dict[str, object]:
     if not flow.schedule:
-        return {"shift": flow.shift} if flow.predicts == "velocity" else {"straight_prediction": flow.predicts}
+        return {"shift": flow.shift, **({} if flow.predicts == "velocity" else {"straight_prediction": flow.predicts})}
     if "beta_schedule" not in flow.schedule or flow.schedule.get("trained_betas") is not None:
         raise Refusal(f"scheduler: found {flow.scheduler_class} without a beta_schedule, expected one like DDPMScheduler or FlowMatchEulerDiscreteScheduler")
     keys = {key: str(value).lower() for key in SCHEDULE_KEYS if (value := flow.schedule.get(key)) is not None}
@@ -103,11 +105,13 @@ def describe(flow: Flow, device: Any = None) -> dict[str, object]:
         raise Refusal(f"found {flow.layout()[-1]} parameters that require a gradient, expected fewer than 2^31; PEFT's adapters need far fewer")
     if len("|".join(flow.names).encode()) > MOST_BYTES:
         raise Refusal(f"conditions: expected names of at most {MOST_BYTES} bytes in all")
-    with flow.evaluating():
-        parts = Parts(flow.fingerprint() if hasattr(flow, "fingerprint") else flow)  # before the first pass, which may fill caches
+    if any(parameter.is_complex() for parameter in flow.trained().values()):
+        raise Refusal("found complex parameters that require a gradient, expected real ones, such as torch.view_as_real makes")
     if device and flow.like().device.type == "cpu":
         flow.to(device)
     shape, operations = try_flow(flow)
+    with flow.evaluating():
+        parts = Parts(flow.fingerprint() if hasattr(flow, "fingerprint") else flow)  # after a pass, which may fill caches
     return {
         "kind": "torch",
         **dimensions(flow.shape, flow.pictures and not flow.decoder, ("height", "width", "in_channels")),

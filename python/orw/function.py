@@ -80,7 +80,7 @@ class Function:
     def serve(self, words: list[str], source: BinaryIO) -> Iterator[bytes]:
         def find(_: str, __: str, reads: Reads) -> tuple[Callable[..., object], str, str]:
             code = getattr(Signature(self.function).function, "__code__", None)
-            reads.name(self.parts.files, [""])
+            reads.search_texts(self.parts.texts, [""])
             return self.adapted or self.function, code.co_filename if code else "", getattr(self.function, "__name__", "the function")
 
         yield from answers(words, source.readline(), source, find)

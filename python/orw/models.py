@@ -108,6 +108,8 @@ def tune_model(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable
             listed = None if prompts is None else write_prompts(prompts, inputs)
             spelling = write_function(inputs, function.source()) if function else str(reward)
         caller = call.enter_context(Caller(services, fork, quiet))
+        if function and not caller.may_fork:
+            call.callback(function.parts.excuse_changes)
         if FLOW in services and not caller.may_fork:  # further ranks would only wait for their turn
             jobs = jobs or 1
         options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, prompts=listed, best_of=best_of,

@@ -3,7 +3,6 @@ random ids of classes, the order of sets, and the names and line numbers of file
 from __future__ import annotations
 
 import concurrent.futures
-import contextlib
 import ctypes
 import dis
 import hashlib
@@ -23,12 +22,14 @@ from typing import Any
 
 import numpy as np
 
-from .worker.reads import OPENED_UNSEEN, is_installed, module_files, sha256
+from .worker.reads import is_installed, module_files, sha256
 
 # A fork would share these with its parent, or lack their threads.
 LIVE = (concurrent.futures.Executor, multiprocessing.pool.Pool, multiprocessing.process.BaseProcess, multiprocessing.connection.Connection,
         socket.socket, subprocess.Popen, threading.Thread, io.IOBase)
 GENERATORS = (random.Random, np.random.Generator, np.random.RandomState)
+GLOBAL_GENERATORS = (getattr(random.random, "__self__"), getattr(np.random.rand, "__self__"))  # which SciPy's distributions hold
+EXCUSED: dict[tuple[str, str], str] = {}  # from a part and its digest after a call to its digest before
 # Python sets or fills these by itself.
 INCIDENTAL = {"__dict__", "__weakref__", "__doc__", "__module__", "__slotnames__", "__firstlineno__", "__static_attributes__", "_abc_impl"}
 
@@ -43,6 +44,16 @@ def is_importable(value: Any) -> bool:
     for name in value.__qualname__.split("."):
         found = getattr(found, name, None)
     return found is value
+
+
+def has_numbers(tensor: Any) -> bool:
+    return not sys.modules["torch"].nn.parameter.is_lazy(tensor) and not tensor.is_meta
+
+
+def bytes_of(tensor: Any) -> Any:
+    """A network's weights are hashed without a copy."""
+    flat = tensor.detach().cpu().to_dense().resolve_conj().contiguous().reshape(-1)
+    return flat.as_strided(flat.shape, (1,)).view(sys.modules["torch"].uint8).numpy()
 
 
 def is_own(module: str) -> bool:
@@ -67,14 +78,15 @@ class Parts:
     """`digests` has the function and each global variable that it uses, directly or not. It has only the names of what can be imported from
     `modules`. `variables` follows those names into the user's own modules, since a script may have changed them.
 
-    `libraries` has the packages that were met, `live` the classes of LIVE objects, and `files` the texts that may name a file."""
+    `libraries` has the packages that were met, `live` the classes of LIVE objects, and `texts` the short texts, which may name files."""
 
-    def __init__(self, function: object) -> None:
+    def __init__(self, function: object, excuse: bool = True) -> None:
         import cloudpickle  # reading results does not need it
 
-        self.reducers = cloudpickle.CloudPickler.dispatch_table
+        self.function, self.excuse, self.reducers = function, excuse, cloudpickle.CloudPickler.dispatch_table
         self.live: set[str] = set()
-        self.files: set[str] = set()
+        self.texts: set[str] = set()
+        self.words: set[str] = set()  # attributes that any of the code uses
         self.seen: dict[int, tuple[object, str]] = {}  # holds each object, so that its id is not used again
         self.named: set[tuple[int, str]] = set()
         self.met: set[str] = set()  # modules
@@ -83,9 +95,17 @@ class Parts:
         self.within_modules = False
         self.digests = self.take_pending()
         self.modules = set(self.met)
-        self.within_modules, self.pending = True, self.postponed
-        self.variables = self.take_pending()
+        self.within_modules, self.pending, self.variables = True, self.postponed, dict[str, str]()
+        while self.add_attributes():
+            self.variables.update(self.take_pending())
         self.libraries = {name.partition(".")[0] for name in self.met}
+        self.seen.clear()
+
+    def excuse_changes(self) -> None:
+        """After the function has run in this process: what it has changed itself, such as a cache, will not count as a change."""
+        now = Parts(self.function, excuse=False)
+        for before, after in ((self.digests, now.digests), (self.variables, now.variables)):
+            EXCUSED.update({(name, after[name]): before[name] for name in before.keys() & after.keys() if after[name] != before[name]})
 
     def take_pending(self) -> dict[str, str]:
         digests: dict[str, str] = {}
@@ -94,11 +114,20 @@ class Parts:
                 digests[name] = digest(digests.get(name), self.digest_of(value))
             except RecursionError:  # it cannot be compared, and so counts as changed
                 digests[name] = secrets.token_hex(16)
-        return digests
+        self.pending.clear()
+        return {name: EXCUSED.get((name, found), found) for name, found in digests.items()} if self.excuse else digests
+
+    def add_attributes(self) -> bool:
+        """The variables of the user's modules that the code may use, as in `goal.TARGET`. Returns whether anything is pending."""
+        for module in (sys.modules[name] for name in sorted(self.met) if is_own(name)):
+            for name in sorted((self.words | self.texts) & vars(module).keys()):
+                if not name.startswith("__"):
+                    self.add_variable(vars(module), name)
+        return bool(self.pending)
 
     def digest_of(self, value: Any) -> str:
-        if type(value) is str and value.endswith(OPENED_UNSEEN):
-            self.files.add(value)
+        if type(value) is str and len(value) < 256:
+            self.texts.add(value)
         if value is None or type(value) in (bool, int, float, complex, str):
             return digest(hex(value) if type(value) is int else value, type(value).__name__)
         if type(value) in (bytes, bytearray):
@@ -127,7 +156,7 @@ class Parts:
 
     def name_of(self, value: Any, module: str, name: str) -> list[object]:
         self.met.add(module)
-        if is_own(module):
+        if module == "__main__" or is_own(module):
             self.postponed.append((f"{module}.{name}", Definition(value)))
         return [module, name]
 
@@ -139,52 +168,36 @@ class Parts:
         imported = ""
         steps = list(instructions(value.__code__))
         attributes = {step.argval for step in steps if step.opname in ("LOAD_ATTR", "LOAD_METHOD", "IMPORT_FROM")}
+        self.words |= attributes
         for step in steps:
             if step.opname == "IMPORT_NAME":
                 self.met.add(imported := step.argval)
-                self.add_attributes(sys.modules.get(imported), attributes)
             elif step.opname == "IMPORT_FROM":
                 self.met.add(f"{imported}.{step.argval}")
             elif step.opname in ("LOAD_GLOBAL", "LOAD_NAME") and step.argval in value.__globals__:
-                self.add_variable(value.__globals__, step.argval, attributes)
-        for cell in value.__closure__ or ():
-            with contextlib.suppress(ValueError):  # it is empty
-                self.add_attributes(cell.cell_contents, attributes)
+                if isinstance(package := value.__globals__[step.argval], ModuleType):  # it need not import the submodules that the function uses
+                    self.met.update(other for other in list(sys.modules) if other.startswith(package.__name__ + ".") and other.rpartition(".")[2] in attributes)
+                self.add_variable(value.__globals__, step.argval)
         return [value.__code__, value.__defaults__, value.__kwdefaults__, value.__closure__, vars(value)]
 
-    def add_variable(self, scope: dict[str, Any], name: str, attributes: set[str]) -> None:
-        value, module = scope[name], scope.get("__name__", "__main__")
-        if isinstance(value, ModuleType):  # a package need not import the submodules that the function uses
-            prefix = value.__name__ + "."
-            self.met.update(other for other in list(sys.modules) if other.startswith(prefix) and other.rpartition(".")[2] in attributes)
-            self.add_attributes(value, attributes)
+    def add_variable(self, scope: dict[str, Any], name: str) -> None:
+        module = scope.get("__name__", "__main__")
         if (id(scope), name) not in self.named and name != "__file__":
             self.named.add((id(scope), name))
-            self.pending.append((f"{module}.{name}" if self.within_modules and module != "__main__" else name, value))
-
-    def add_attributes(self, module: object, attributes: set[str]) -> None:
-        """The variables of a module of the user's that a function may use, as in `goal.TARGET`."""
-        if not isinstance(module, ModuleType) or not is_own(module.__name__):
-            return
-        for name in sorted(attributes & vars(module).keys() - {"__file__"}):
-            if (id(module), name) not in self.named:
-                self.named.add((id(module), name))
-                self.postponed.append((f"{module.__name__}.{name}", vars(module)[name]))
-            self.add_attributes(vars(module)[name], attributes - {name})
+            self.pending.append((f"{module}.{name}" if self.within_modules and module != "__main__" else name, scope[name]))
 
     def object_contents(self, value: Any) -> list[object]:
         if type(value) is np.ndarray and value.dtype.names:  # the padding between fields is not initialised
             return [value.dtype.names, *(value[name] for name in value.dtype.names)]
         if isinstance(value, getattr(sys.modules.get("torch"), "Tensor", ())):  # its pickle has an address
-            flat = value.detach().cpu().to_dense().contiguous().reshape(-1)  # a network's weights are hashed without a copy
-            return [str(value.dtype), tuple(value.shape), hashlib.sha256(flat.view(sys.modules["torch"].uint8).numpy()).hexdigest()]
-        if type(value).__name__ == "FrozenDict":  # a configuration of diffusers, whose notes have a path and the order of a set
-            return [item for item in value.items() if not item[0].startswith("_")]
+            return [str(value.dtype), tuple(value.shape), hashlib.sha256(bytes_of(value)).hexdigest()] if has_numbers(value) else [str(value.dtype)]
+        if isinstance(value, getattr(sys.modules.get("scipy.spatial"), "cKDTree", ())):  # so has this one
+            return [value.data, value.boxsize]
         if isinstance(value, Definition):
             return self.definition(value.of)
         if isinstance(value, ctypes.CDLL):  # it has addresses
             return [sha256(value._name) if os.path.isfile(str(value._name)) and not is_installed(value._name) else value._name]
-        if value is os.environ or value is sys.stdout or value is sys.stderr or self.within_modules and isinstance(value, GENERATORS):
+        if any(value is one for one in (os.environ, sys.stdout, sys.stderr, *GLOBAL_GENERATORS)) or self.within_modules and isinstance(value, GENERATORS):
             return []
         if isinstance(value, LIVE) and not isinstance(value, (io.StringIO, io.BytesIO)) or type(value).__module__ == "sqlite3":
             self.live.add(f"an object of {type(value).__name__}")
@@ -194,9 +207,10 @@ class Parts:
             reduced = reducer(value) if reducer else value.__reduce_ex__(4)
         except RecursionError:
             raise
-        except Exception:  # a lock, or an object of compiled code that does not tell its state
+        except Exception:  # a lock, an object of compiled code, or a module of PyTorch with a parametrization
             self.met.add(type(value).__module__)
-            return []
+            state = getattr(value, "state_dict")() if isinstance(value, getattr(sys.modules.get("torch.nn"), "Module", ())) else None
+            return [state or getattr(value, "__dict__", None)]
         if isinstance(reduced, str):
             return self.name_of(value, getattr(value, "__module__", None) or "builtins", reduced)
         return [list(item) if isinstance(item, Iterator) else item for item in reduced]

@@ -61,5 +61,7 @@ def tune_table(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], 
             with replacing(inputs / TABLE) as path:
                 schema.write(frame, path)
         caller = call.enter_context(Caller({FUNCTION: reward}, fork, quiet))
+        if not caller.may_fork:
+            call.callback(reward.parts.excuse_changes)
         program.run(["tune", f"table:{inputs / TABLE}", spelling, *options], quiet, caller)
     return schema.read_best(folder / "best.csv")

@@ -9,6 +9,7 @@ import socket
 import subprocess
 import sys
 import time
+import types
 import unittest
 from pathlib import Path
 from unittest import mock
@@ -64,12 +65,23 @@ class Caller(unittest.TestCase):
         self.assertRaisesRegex(orw.TuneError, "no longer", second.sample)
 
     def test_ways_to_a_variable(self):
-        for source in ("lambda x: goal.TARGET", "lambda x: goal.reward(x)", "lambda x, f=goal.reward: f(x)", "(lambda m: lambda x: m.TARGET)(goal)"):
+        for source in ("lambda x: goal.TARGET", "lambda x: goal.reward(x)", "lambda x, f=goal.reward: f(x)", "(lambda m: lambda x: m.TARGET)(goal)",
+                       "lambda x, m=goal: m.TARGET", "lambda x: (lambda m: m.TARGET)(goal)", "lambda x: getattr(goal, 'TARGET')"):
             function = eval(source, {"__name__": "__main__", "goal": goal})
             with mock.patch.object(goal, "TARGET", 0.9):
                 changed = Function(function).source()
             self.assertNotEqual(Function(function).source(), changed, source)
             self.assertEqual(Function(function).source(), Function(function).source(), source)
+
+    def test_caches_and_random_numbers(self):
+        def source(body):
+            script = types.ModuleType("__main__")
+            exec(f"import functools\nfrom random import gauss\n@functools.cache\ndef unit(): return {body}\nreward = lambda x: gauss(unit(), 1)", vars(script))
+            script.reward(0)
+            return Function(script.reward).source()
+
+        self.assertEqual(source(1), source(1))
+        self.assertNotEqual(source(1), source(2))
 
     def test_forks_keep_no_secret_and_share_no_connection(self):
         key, (ours, theirs) = "made-up-key", socket.socketpair()
@@ -125,8 +137,9 @@ class Caller(unittest.TestCase):
         options = {"out": "interrupted", "jobs": 1, "quiet": True, "fork": False, "settings": SMALL}
         with contextlib.redirect_stdout(io.StringIO()):
             self.assertRaises(KeyboardInterrupt, orw.tune, FRAME, function, 24, **options)
-            best = orw.tune(FRAME, function, 24, keep_scores=True, **options)
-        self.assertEqual((len(best.dropna()), len(calls)), (24, 25))
+            best = orw.tune(FRAME, function, 24, **options)  # although the function has changed its variable
+        self.assertEqual(len(best.dropna()), 24)
+        self.assertIn(len(calls), (25, 26))  # a call during which the rank's signal arrives is repeated too
 
     def test_everything_ends_with_the_caller(self):
         script = f"""import os, pathlib, time, orw

@@ -116,6 +116,12 @@ class Flows(unittest.TestCase):
         self.assertGreater(result.state_dict()["mean"][0, 2], 0.05)
         self.assertEqual(result.sample(5).shape, (5, 2, 3))
 
+    def test_autocast_sees_new_weights(self):
+        flow = orw.Flow(nn.Linear(3, 3), 3, forward=lambda network, t, x: network(x))
+        with torch.autocast("cpu"):
+            tune(flow, settings={"finetune.rate": 0.05, "finetune.warmup": 0}, out="autocast")
+        self.assertGreater(table("autocast", "metrics")["loss_w2"][-1], 0)
+
     def test_inputs_go_to_the_networks_device(self):
         with FakeTensorMode():
             flow = orw.Flow(nn.Bilinear(3, 2, 3, device="meta", dtype=torch.float16), 3, conditions={"a": torch.ones(2)},
@@ -129,6 +135,8 @@ class Flows(unittest.TestCase):
 
         for words, wrong in ((r"shape \(2, 1\).*\(2, 3\)", flow(lambda network, t, x: network(x)[:, :1])),
                              ("NaN", flow(lambda network, t, x: network(x).log())),
+                             ("rest of the batch", flow(lambda network, t, x: network(x - x.mean(0)))),
+                             ("complex", flow(lambda network, t, x: network(x + 0j).real, nn.Linear(3, 3, dtype=torch.cfloat))),
                              ("random", flow(lambda network, t, x: network(x) + torch.rand(3))),
                              (r"Dropout.*eval\(\)", flow(lambda network, t, x: network(x), nn.Sequential(nn.Linear(3, 3), nn.Dropout()))),
                              ("requires a gradient", flow(lambda network, t, x: network(x), nn.Linear(3, 3).requires_grad_(False))),

@@ -11,6 +11,7 @@ from diffusers import DDPMPipeline
 from transformers import ViTConfig, ViTModel
 
 import orw
+from orw.parts import Parts
 from orw.worker.errors import PILLOW, TENSOR, Refusal
 from orw.worker.serve import refusing_training_mode
 from orw.worker.signature import Signature
@@ -33,6 +34,14 @@ class Rewards(unittest.TestCase):
     def test_signatures_of_modules(self):
         for module, form in ((Forward(), TENSOR), (Call(), PILLOW), (functools.partial(Forward()), TENSOR), (torch.nn.DataParallel(Forward()), TENSOR)):
             self.assertEqual((Signature(module).image_form(), Signature(module).takes_captions("f", True)), (form, True), module)
+
+    def test_weights_are_parts_in_any_form(self):
+        network = torch.nn.utils.parametrizations.spectral_norm(torch.nn.Linear(2, 2))
+        reward = functools.partial(print, network, torch.ones(1, 3)[:, 0], torch.nn.LazyLinear(2), torch.ones(2, device="meta"))
+        before = Parts(reward).digests
+        self.assertEqual(Parts(reward).digests, before)
+        network.parametrizations.weight.original.data += 1
+        self.assertNotEqual(Parts(reward).digests, before)
 
     def test_training_mode(self):
         def run(network):

@@ -14,7 +14,7 @@ exec("import hidden")
 unit = float(open("unit.txt").read())
 def reward(images):
     offset = float(pathlib.Path(__file__).with_name("offset.txt").read_text())
-    with h5py.File("table.h5") as table:
+    with h5py.File(pathlib.Path("elsewhere") / "table.h5") as table:
         offset += table["x"][()]
     subprocess.run(["./solver", "mesh.dat", "solved.txt"], check=True)
     count = int(open("count.txt").read())
@@ -26,7 +26,7 @@ END
 printf '#!/bin/sh\ncat "$1" > "$2"\n' > solver && chmod +x solver
 echo 'factor = 1' > elsewhere/hidden.py
 for file in unit.txt code/offset.txt mesh.dat solved.txt count.txt; do echo 1 > $file; done
-table() { python3 -c "import h5py; h5py.File('table.h5', 'w')['x'] = $1"; }
+table() { python3 -c "import h5py; h5py.File('elsewhere/table.h5', 'w')['x'] = $1"; }
 table 1
 train() {
     run "$BUILD/bin/finetune" "$ORW_ROOT/tests/released/1/tiny.conf" --out out --set reward=python:code/sim.py --set finetune.rounds=1 \
@@ -45,7 +45,7 @@ echo 'factor = 2' > elsewhere/hidden.py
 echo '# mended' >> solver
 table 2
 train
-is "$(changed)" "../elsewhere/hidden.py ./mesh.dat ./solver ./table.h5 ./unit.txt offset.txt" "each file that it has read, imported or run is named"
+is "$(changed)" "../elsewhere/hidden.py ./elsewhere/table.h5 ./mesh.dat ./solver ./unit.txt offset.txt" "each file that it has read, imported or run is named"
 like "$err" "seed1 was made with other settings" "and the run is made again"
 
 echo 3 > unit.txt

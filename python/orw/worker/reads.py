@@ -9,7 +9,7 @@ import shutil
 import sys
 import time
 from types import CodeType
-from typing import Any, Iterable
+from typing import Any, Iterable, Iterator
 
 WRITTEN = "-"  # in place of a digest: the reward writes this file, so it is no input
 SYSTEM = ("/proc", "/sys", "/dev", "/run", "/etc", "/usr", "/var", "/bin", "/lib", "/lib64")
@@ -26,6 +26,11 @@ def is_installed(path: str) -> bool:
 def module_files(names: Iterable[str]) -> set[str]:
     files = (getattr(sys.modules.get(name), "__dict__", {}).get("__file__") for name in names)
     return {file for file in files if isinstance(file, str) and not is_installed(file)}
+
+
+def constants(code: CodeType) -> Iterator[object]:
+    for constant in code.co_consts:
+        yield from constants(constant) if isinstance(constant, CodeType) else constant if isinstance(constant, tuple) else [constant]
 
 
 def sha256(path: str) -> str:
@@ -106,6 +111,8 @@ class Reads:
             return
         self.seen.add(real)
         self.append(sha256(real), self.noted.setdefault(real, self.spelling(path)))
+        if os.path.basename(path) == "config.json":  # of from_pretrained, which reads the weights beside it in compiled code
+            self.name([name for name in os.listdir(os.path.dirname(real)) if name.endswith((".safetensors", ".onnx"))], [os.path.dirname(path)])
 
     def write(self, path: str) -> None:
         self.named.discard(path)
@@ -117,11 +124,13 @@ class Reads:
         paths = (os.path.join(folder, text) for folder in folders for text in texts)
         self.named.update(path if os.getcwd() == self.start else os.path.abspath(path) for path in paths if os.path.isfile(path))
 
+    def search_texts(self, texts: Iterable[str], starts: list[str]) -> None:
+        """A file's name and its folder may be two texts."""
+        if names := [text for text in texts if text.endswith(OPENED_UNSEEN)]:
+            self.name(names, {*starts, *(folder for start in starts for text in texts if os.path.isdir(folder := os.path.join(start, text)))})
+
     def search(self, code: CodeType) -> None:
-        self.name([text for text in code.co_consts if isinstance(text, str) and text.endswith(OPENED_UNSEEN)], ["", os.path.dirname(code.co_filename)])
-        for inner in code.co_consts:
-            if isinstance(inner, CodeType):
-                self.search(inner)
+        self.search_texts([text for text in constants(code) if isinstance(text, str)], ["", os.path.dirname(code.co_filename)])
 
     def run(self, words: list[str], folder: str) -> None:
         if program := shutil.which(os.path.join(folder, words[0]) if "/" in words[0] else words[0]):

@@ -1,5 +1,5 @@
 /* rate.c - a learning rate for a network that nobody has tuned before. Adam's first steps move every parameter by the
- * rate, in the direction of its gradient's sign. The rate is the one at which such a step changes v by a fixed share of
+ * rate, in the direction of its gradient's sign. The rate is the one at which such a step changes v by a given share of
  * the loss's residual. */
 #include <math.h>
 #include <stdlib.h>
@@ -10,7 +10,8 @@
 #include "tune.h"
 
 enum { POINTS = 16 };
-static const double share = 0.1;
+static const double largest =
+    5e-3; /* Fresh adapters look less sensitive than they become, since one of their two factors is zero. */
 
 /* Points of the path to the model's own samples, and the velocities that the loss asks for there. */
 typedef struct probe {
@@ -58,7 +59,7 @@ static orw_status measure(probe *self, float *values, const float *from, float *
 
 /* The change is proportional to a small step. Further steps are measured near the answer, past the rounding of 16-bit
  * weights. */
-static orw_status find_rate(probe *self, float *gradient, float *moved, double *rate) {
+static orw_status find_rate(probe *self, float *gradient, float *moved, double share, double *rate) {
     const size_t P = orw_network_size(self->field.network);
     double residual = 0, change = 0;
     ORW_CALL(draw_points(self));
@@ -70,13 +71,14 @@ static orw_status find_rate(probe *self, float *gradient, float *moved, double *
         ORW_CALL(measure(self, moved, self->v, NULL, &change));
         *rate *= fmin(fmax(share * sqrt(residual / change), 0.03), 30);
     }
+    *rate = fmin(*rate, largest);
     if (isfinite(residual) && isfinite(change) && change > 0) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "%s",
                      isfinite(residual) ? "the trained parameters do not change the velocity, expected some that do"
                                         : "the model's own samples are not finite, expected a trained model");
 }
 
-orw_status orw_tune_choose_rate(const orw_network *network, float *values, double *rate) {
+orw_status orw_tune_choose_rate(const orw_network *network, float *values, double share, double *rate) {
     int height, width, channels;
     orw_network_shape(network, &height, &width, &channels);
     const size_t D = (size_t)height * (size_t)width * (size_t)channels;
@@ -93,5 +95,5 @@ orw_status orw_tune_choose_rate(const orw_network *network, float *values, doubl
                   .x = points,
                   .u = points + (size_t)count * D,
                   .v = points + 2 * (size_t)count * D};
-    return find_rate(&self, gradient, moved, rate);
+    return find_rate(&self, gradient, moved, share, rate);
 }

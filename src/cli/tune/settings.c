@@ -81,9 +81,11 @@ static orw_status start_from_torch(const tune_request *request, const orw_dictio
     ORW_CALL(orw_dictionary_real(about, "torch.operations", 0, &operations));
     settings->lora = orw_dictionary_get(about, "torch.lora");
     orw_log("engine: %s runs the model", orw_dictionary_get(about, "torch"));
-    ORW_CALL(read_defaults(operations < 1e7 ? TORCH : operations < 2e9 ? TORCH_MEDIUM : TORCH_LARGE, settings));
+    const task size = operations < 1e7 ? TORCH : operations < 2e9 ? TORCH_MEDIUM : TORCH_LARGE;
+    ORW_CALL(read_defaults(size, settings));
     if (!orw_dictionary_get(given, "finetune.rate")) {
-        ORW_CALL(orw_tune_choose_rate(network, values, &rate));
+        /* A small network learns from many samples of the base model, where a high rate cannot cause drift. */
+        ORW_CALL(orw_tune_choose_rate(network, values, size == TORCH ? 0.3 : 0.1, &rate));
         ORW_CALL(set_rate(request->out, rate, settings->keys));
     }
     orw_torch_close(); /* the ranks need its memory */

@@ -66,7 +66,7 @@ orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path
 orw_status orw_tune_set_target(const tune_request *request, orw_dictionary *given, tune_settings *settings);
 
 /* rate.c: for finetune.rate, from a few passes of the network. */
-orw_status orw_tune_choose_rate(const orw_network *network, float *values, double *rate);
+orw_status orw_tune_choose_rate(const orw_network *network, float *values, double share, double *rate);
 
 /* keys.c: configuration files as dictionaries. `orw run` checks names and values. */
 orw_status orw_tune_read_keys(const char *path, orw_dictionary *keys);
