@@ -71,10 +71,11 @@ struct orw_network {
     int autoencoder_first;    /* number of the first of its parameters among the flow's */
     double blend_until;       /* before this t, v is blended with that of a reference that it carries; 0: never */
     int reference_first;      /* number of the first of the reference's parameters */
-    const struct orw_schedule *schedule; /* by which its prediction becomes a velocity; in `plan`; NULL: it is one */
-    int decoded[3];                      /* height, width and channels of what its own decoder makes; 0: it has none */
-    orw_columns *columns;                /* that a flow of a table's rows carries; NULL: none */
-    orw_status status; /* first failure while adding parameters: checked once, when the network is built */
+    const struct orw_noise_schedule
+        *schedule;        /* by which its prediction becomes a velocity; in `plan`; NULL: it is one */
+    int decoded[3];       /* height, width and channels of what its own decoder makes; 0: it has none */
+    orw_columns *columns; /* that a flow of a table's rows carries; NULL: none */
+    orw_status status;    /* first failure while adding parameters: checked once, when the network is built */
     void *plan;
     orw_replica shared_values, shared_frozen; /* after orw_network_share */
 };

@@ -11,7 +11,7 @@ typedef enum orw_prediction {
     ORW_PREDICTS_FLOW
 } orw_prediction;
 
-typedef struct orw_schedule {
+typedef struct orw_noise_schedule {
     orw_prediction prediction;
     bool learns_variance; /* which doubles the network's outputs */
     bool straight;        /* it was trained on the straight path, and takes t itself */
