@@ -9,7 +9,8 @@
 /* Shrinking samples with a rising reward: a solver with too few steps, or a reward that is fooled. Said once. */
 static void watch_spread(orw_finetune_state *state, double reward, double spread) {
     const orw_table *metrics = state->metrics;
-    if (state->warned || metrics->rows < 2 || state->search) return; /* a search is meant to narrow */
+    if (state->warned || metrics->rows < 2) return;
+    if (state->search || state->base_rewards) return; /* a search is meant to narrow, and so is selection */
     double reward0 = orw_table_get(metrics, 0, "reward_mean"), spread0 = orw_table_get(metrics, 0, "pairwise_variance");
     if (!orw_have_shrunk(spread, spread0) || reward <= reward0) return;
     orw_warn(

@@ -6,7 +6,7 @@ ln -s "$BUILD" build
 ln -s "$ORW_ROOT/examples" examples
 orw=$BUILD/bin/orw
 small='--set parallel.shards=4 --set finetune.batch=32 --set finetune.minibatch=16 --set evaluate.count=32 --set solver.steps=2 --set finetune.final_share=1'
-small="$small --best-of 20 --set finetune.target_distance=0.32"
+untargeted=$small small="$small --best-of 20 --set finetune.target_distance=0.32"
 readme() { sh -c "$(grep "^build/bin/orw tune $1" "$ORW_ROOT/README.md") $2"; }
 policy() { "$orw" info "$1" | grep 'parameters@xxh64' || echo "none in $1"; }
 summary() { sed -n "s/^$1  *//p" tap.out; }
@@ -33,8 +33,8 @@ if command -v gnuplot > /dev/null; then
     like "$(grep -o '.\{9\}α from 0.02' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
     is "$(grep -vc '^#' results/mine/figures/data/tune/reward_vs_update.1.dat)" 13 "its curve has every round between the two evaluations"
 fi
-is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 482" "every call is counted, and another round would exceed the budget"
-sed -n 3,34p calls > before
+is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 484" "every call is counted, and another round would exceed the budget"
+sed -n 5,36p calls > before
 tail -n 32 calls > after
 mean() { awk '{ sum += $1 } END { printf "%.4g", sum / NR }' "$1"; }
 is "$(summary 'mean reward')" "$(mean before) before, $(mean after) after" "the summary has the reward's own sign and values"
@@ -54,7 +54,7 @@ touch kill
 run readme digits-latent "$small --minimise --calls 700 --jobs 1"
 like "$err" 'at round 12' "a larger budget continues the run"
 run readme digits-latent "$small --minimise --calls 700 --jobs 1"
-is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 638" "the budget covers the earlier evaluation and a round that a kill has wasted"
+is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 644" "the budget covers the earlier evaluation and a round that a kill has wasted"
 is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
 unlike "$(summary results)" report.html "and is not named among the results"
 
@@ -72,8 +72,8 @@ touch raise
 run extend $ORW_MPIRUN -n 2 "$orw"
 rm raise
 like "$status $err" 'error: .*no licence' "a larger limit continues it, until the reward raises"
-# A start is charged 4 calls for its trial, which makes 2.
-is "$(cat "results/mine/$folder/calls.txt") $(($(wc -l < calls) < 32))" "$((688 + 2 + $(wc -l < calls))) 1" "which costs only the samples that it got"
+# The count includes the trial's calls at the start.
+is "$(cat "results/mine/$folder/calls.txt") $(($(wc -l < calls) < 32))" "$((688 + $(wc -l < calls))) 1" "which costs only the samples that it got"
 run extend "$orw"
 run "$orw" run results/mine/tune.conf --out again
 is "$(policy "results/mine/$folder/policy.h5")" "$(policy "again/$folder/policy.h5")" "the continued run has the model of a fresh run on one rank"
@@ -90,7 +90,7 @@ run readme digits-latent "$small --calls 300 --jobs 1 --control --set weight.con
 like "$(summary control)" 'on a random reward' "the summary says when a control has a random reward"
 unlike "$out" blank "it mentions no blank pictures"
 echo 'def reward(images): return -images.std(axis=(1, 2, 3))' > mine.py
-run readme digits-latent "$small --calls 2000 --jobs 1 --alpha 0 --set finetune.target_distance=0 --set finetune.rate=3e-3"
+run readme digits-latent "$untargeted --calls 2000 --jobs 1 --alpha 0 --set finetune.rate=3e-3"
 like "$(summary quality)" '^0% .* nearly blank before, \([6-9].\|100\)% after' "unless their share has grown"
 
 run readme examples/beams.csv "--calls 60 --fix width_mm=150 --fix 'web_mm<=9' --set pretrain.updates=20 --jobs 1"

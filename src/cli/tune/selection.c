@@ -69,11 +69,19 @@ static double wins_of(rank r) {
 /* NaN: no sample can be compared. */
 static double win_rate(const evaluation *base, const evaluation *tuned) {
     double wins = 0, count = 0;
-    for (int i = 0; i < tuned->count; i++) {
+    for (int i = 0; i < tuned->count && base->reward && tuned->reward; i++) {
         const rank r = rank_of(base, tuned, i);
         if (r.count) wins += wins_of(r), count++;
     }
     return count > 0 ? wins / count : NAN;
+}
+
+orw_status orw_tune_win_rate(const char *other, const char *folder, double *wins) {
+    ORW_LOCAL(clear_evaluation) evaluation theirs = {0}, ours = {0};
+    ORW_CALL(read_evaluation(other, &theirs));
+    ORW_CALL(read_evaluation(folder, &ours));
+    *wins = win_rate(&theirs, &ours);
+    return ORW_OK;
 }
 
 /* Sets the chances for the best of n, and returns its win rate. */
@@ -125,7 +133,7 @@ orw_status orw_tune_select(const tune_run *run, tune_selection *selection) {
     *selection = (tune_selection){.variance = NAN};
     ORW_CALL(read_evaluation(ORW_FORMAT("%s/../base", run->folder), &base));
     ORW_CALL(read_evaluation(run->folder, &tuned));
-    const double wins = base.reward && tuned.reward ? win_rate(&base, &tuned) : NAN;
+    const double wins = win_rate(&base, &tuned);
     if (isnan(wins)) return ORW_OK;
     ORW_LOCAL(orw_free) rank *ranks = calloc((size_t)base.count, sizeof *ranks);
     selection->chance = calloc((size_t)base.count, sizeof *selection->chance);

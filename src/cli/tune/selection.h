@@ -14,8 +14,10 @@ typedef struct tune_selection {
     double *chance;   /* [count], of each to be selected; their sum is 1 */
 } tune_selection;
 
-/* From the last evaluations of the base model and the run. Samples are compared within their class or prompt. Clear it
- * after a failure too. */
+/* How often a sample of the last evaluation in the run `folder` beats one of `other` under the same class or prompt:
+ * Mann and Whitney's U as a probability, with ties counting half. NaN: no two have a score. */
+orw_status orw_tune_win_rate(const char *other, const char *folder, double *wins);
+/* From those of the base model and the run, likewise by class or prompt. Clear it after a failure too. */
 orw_status orw_tune_select(const tune_run *run, tune_selection *selection);
 void orw_tune_selection_clear(tune_selection *selection);
 /* Two files of NumPy for a judge: selected pictures, and tuned ones that repeat as often, since a distance depends on

@@ -35,22 +35,10 @@ static orw_status read_rewards(const char *path, rewards *into) {
     return ORW_OK;
 }
 
-/* Mann and Whitney's U as a probability: ties count half. */
-static double win_rate(const rewards *before, const rewards *after) {
-    size_t below = 0, not_above = 0;
-    double wins = 0;
-    for (size_t i = 0; i < after->count; i++) {
-        while (below < before->count && before->values[below] < after->values[i]) below++;
-        while (not_above < before->count && before->values[not_above] <= after->values[i]) not_above++;
-        wins += (double)(below + not_above) / 2;
-    }
-    return wins / (double)before->count / (double)after->count;
-}
-
 /* Is a win rate more than two standard errors above a half? */
-static bool beats_chance(const rewards *before, const rewards *after) {
+static bool beats_chance(double wins, const rewards *before, const rewards *after) {
     const double m = (double)before->count, n = (double)after->count;
-    return win_rate(before, after) >= 0.5 + 2 * sqrt((m + n + 1) / (12 * m * n));
+    return wins >= 0.5 + 2 * sqrt((m + n + 1) / (12 * m * n));
 }
 
 static double standard_error(const rewards *of) {
@@ -75,11 +63,17 @@ static void print_rewards(FILE *to, const rewards *before, const rewards *after,
                 standard_error(after), m, n);
     print_change(to, "median reward", sign * gsl_stats_median_from_sorted_data(before->values, 1, m),
                  sign * gsl_stats_median_from_sorted_data(after->values, 1, n));
-    if (table) return; /* a search chooses its designs, so they are no random samples */
+}
+
+static orw_status print_win_rate(FILE *to, const tune_run *run, const rewards *before, const rewards *after) {
+    double wins;
+    ORW_CALL(orw_tune_win_rate(ORW_FORMAT("%s/../base", run->folder), run->folder, &wins));
+    if (isnan(wins)) return ORW_OK;
     fprintf(to, "%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n",
-            "win rate", 100 * win_rate(before, after), n);
-    if (!beats_chance(before, after))
+            "win rate", 100 * wins, after->count);
+    if (!beats_chance(wins, before, after))
         fprintf(to, "%-15sThe model has learnt nothing beyond chance. Try more --calls, or a smoother reward.\n", "");
+    return ORW_OK;
 }
 
 static orw_status print_diversity(FILE *to, const char *name, const char *whose, const char *folder) {
@@ -175,9 +169,10 @@ static orw_status print_control(FILE *to, const tune_settings *settings, const t
             orw_digits_to_show(mean, gsl_stats_mean(tuned->values, 1, tuned->count) - mean, 4), sign * mean + 0.0,
             random ? "on a random reward" : "without the reward");
     if (settings->table) return ORW_OK;
-    fprintf(to, "%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "",
-            100 * win_rate(&control, tuned),
-            beats_chance(&control, tuned) ? "" : ", which shows no gain from the reward");
+    double wins;
+    ORW_CALL(orw_tune_win_rate(run->control, run->folder, &wins));
+    fprintf(to, "%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "", 100 * wins,
+            beats_chance(wins, &control, tuned) ? "" : ", which shows no gain from the reward");
     return print_diversity(to, "", "the control's", run->control);
 }
 
@@ -188,6 +183,8 @@ static orw_status print_comparison(FILE *to, const tune_request *request, const 
     ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->folder), &after));
     const double sign = request->minimise ? -1 : 1;
     print_rewards(to, &before, &after, sign, settings->table);
+    /* A search chooses its designs, so they are no random samples. */
+    if (!settings->table) ORW_CALL(print_win_rate(to, run, &before, &after));
     if (!settings->table) ORW_CALL(print_diversity(to, "diversity", "the", run->folder));
     print_quality(to, run->quality);
     ORW_CALL(orw_tune_print_target(to, settings, run));
