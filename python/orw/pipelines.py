@@ -150,7 +150,7 @@ def open_pipeline(name: str) -> Any:
 
     device = accelerator()
     try:
-        return DiffusionPipeline.from_pretrained(name, torch_dtype=torch.bfloat16 if device else torch.float32).to(device)
+        return DiffusionPipeline.from_pretrained(name, dtype=torch.bfloat16 if device else torch.float32).to(device)
     except (OSError, ValueError) as error:
         raise Refusal(f"diffusers cannot load this pipeline: {' '.join(str(error).split()):.400}") from error
 

@@ -3,6 +3,9 @@ from __future__ import annotations
 
 import json
 import os
+import runpy
+import subprocess
+import sys
 import tempfile
 import unittest
 from pathlib import Path
@@ -12,6 +15,7 @@ from unittest import mock
 import numpy as np
 import tiny_pipelines
 import torch
+from safetensors import safe_open
 
 import orw
 from orw.caller import Caller
@@ -23,6 +27,13 @@ from orw.served_flow import ServedFlow
 
 SIZE = {"height": 16, "width": 8}
 PROMPTS = ["a cat", "two dogs"]
+SIGNS = {"rrrr | rrrrrr": 1, "b": -1}
+LORA = "pytorch_lora_weights.safetensors"
+SHORT = {"solver.kind": "euler", "solver.steps": 3, "finetune.solver_steps": 0, "finetune.rounds": 2, "finetune.updates_per_round": 2,
+         "finetune.batch": 6, "finetune.minibatch": 6, "evaluate.count": 6, "parallel.shards": 1, "weight.best_of": 0, "finetune.rate": 0.02}
+LEARNING = {**SHORT, "finetune.rounds": 10, "finetune.batch": 32, "finetune.minibatch": 32, "finetune.final_share": 1,
+            "finetune.warmup": 0, "finetune.patience": 0, "finetune.clamp": False, "weight.control_limit": "none",
+            "reward.piece": 32, "weight.normalise": "prompt", "weight.control_variate": 1, "weight.target_ess": 0.5, "behaviour.ema": 0}
 
 
 def draw(pipeline: Any, prompts: list[str], **options: Any) -> Any:
@@ -83,6 +94,65 @@ class Adapters(unittest.TestCase):
         self.assertEqual(codes[0], code(tiny_pipelines.stable_diffusion()))
         next(pipeline.text_encoder.parameters()).data += 1
         self.assertEqual(len({*codes, code(pipeline)}), 4)
+
+
+def contrast(images: torch.Tensor, captions: list[str]) -> Any:
+    """Red against blue for one prompt, and the opposite for the other."""
+    return (images[:, 0] - images[:, 2]).mean((1, 2)) * torch.tensor([SIGNS[caption] for caption in captions])
+
+
+class Tuning(unittest.TestCase):
+    def gains(self, make: Any, **settings: object) -> Any:
+        """For each prompt, as diffusers alone finds it with the file."""
+        pipeline, size = make(), {"height": 8, "width": 8, "guidance_scale": 3}
+        result = orw.tune(pipeline, contrast, prompts=[*SIGNS, "", *SIGNS], out=(out := self._testMethodName), settings={**LEARNING, **settings}, alpha=0,
+                          jobs=1, quiet=True, **size)
+        fresh, prompts = make(), list(SIGNS) * 8
+        fresh.load_lora_weights(out)
+        result.pipeline().fuse_lora()  # which must not reach the base
+        base, tuned, returned, untouched = (draw(one, prompts, num_inference_steps=3, generator=torch.Generator().manual_seed(0), **size)
+                                            for one in (pipeline, fresh, result.pipeline(), make()))
+        self.assertTrue(torch.equal(base, untouched) and torch.equal(tuned, returned))
+        with safe_open(f"{out}/{LORA}", "pt") as file:
+            self.assertEqual(file.metadata(), {"format": "pt"})
+        self.result = result
+        return (contrast(tuned, prompts) - contrast(base, prompts)).view(8, 2).mean(0)
+
+    def test_stable_diffusion_3(self) -> None:
+        gains = self.gains(tiny_pipelines.stable_diffusion_3)
+        self.assertGreater(gains.min(), 0.003)
+        first, second = (np.array(self.result.sample(2, prompt=prompt)) for prompt in SIGNS)
+        np.testing.assert_array_equal(np.array(self.result.sample(2)), [first[0], second[1]])
+        self.assertFalse(np.array_equal(first, np.array(self.result.sample(2, prompt="something else"))))
+
+    def test_stable_diffusion(self) -> None:
+        """Random weights that are taken for a predicted noise draw latents far outside the range that they were made for."""
+        gains = self.gains(lambda: tiny_pipelines.stable_diffusion("v_prediction"))
+        self.assertGreater(gains.min(), 0.001)
+
+    def test_flux(self) -> None:
+        gains = self.gains(tiny_pipelines.flux, **{"finetune.rounds": 5, "finetune.batch": 16, "finetune.minibatch": 16, "finetune.rate": 0.05})
+        self.assertGreater(gains.min(), 0.001)
+
+    def test_a_folder(self) -> None:
+        tiny_pipelines.stable_diffusion().save_pretrained("folder")
+        prompts = ['"quoted" | piped # 猫', "'70s; a, sha256 b", "long " * 900 + "one"]
+        Path("prompts.txt").write_text("\ufeff" + "\r\n\r\n".join(prompts * 2), encoding="utf-8")
+        Path("told.py").write_text("def reward(images, captions):\n    print(*captions, sep='\\n', file=open('told', 'a', encoding='utf-8'))\n"
+                                   "    return images.mean((1, 2, 3))\n")
+        keys = [f"--set={key}={value}" for key, value in SHORT.items()]
+        done = subprocess.run([os.environ["ORW"], "tune", "folder", "told.py", "--prompts=prompts.txt", "--out=cli", "--jobs=1", *keys,
+                               f"--set=python.interpreter={sys.executable}", "--set=evaluate.rewards=clip",
+                               f"--set=clip.model={os.environ['ORW_ROOT']}/tests/texts/fixtures/clip"], capture_output=True, text=True)
+        self.assertEqual(done.returncode, 0, done.stderr)
+        self.assertEqual(set(Path("told").read_text(encoding="utf-8").splitlines()), set(prompts))
+        self.assertEqual(set(orw.samples("cli/samples.h5")["class_name"]), set(prompts))
+        tiny_pipelines.stable_diffusion().load_lora_weights(f"cli/{LORA}")
+
+        example = Path(os.environ["ORW_ROOT"], "examples/tune_pipeline.py")
+        with mock.patch.object(sys, "argv", [example.name, "folder", "--out=example", *keys]):
+            runpy.run_path(str(example))
+        self.assertTrue(Path("example/boat.png").exists())
 
 
 class Refusals(unittest.TestCase):

@@ -34,12 +34,14 @@ def vae(**options: float) -> Any:
                                    norm_num_groups=1, mid_block_add_attention=False, **options)
 
 
-def stable_diffusion() -> Any:
+def stable_diffusion(predicts: str = "epsilon") -> Any:
     torch.manual_seed(1)
     unet = diffusers.UNet2DConditionModel(8, block_out_channels=[16], down_block_types=["CrossAttnDownBlock2D"], up_block_types=["CrossAttnUpBlock2D"],
                                           mid_block_type=None, layers_per_block=1, norm_num_groups=2, cross_attention_dim=WIDTH, attention_head_dim=2)
-    scheduler = diffusers.DDIMScheduler(beta_start=0.00085, beta_end=0.012, beta_schedule="scaled_linear", clip_sample=False, steps_offset=1)
-    return diffusers.StableDiffusionPipeline(vae(scaling_factor=10), clip(), tokenizer(), unet, scheduler, None, None, requires_safety_checker=False)
+    scheduler = diffusers.DDIMScheduler(beta_start=0.00085, beta_end=0.012, beta_schedule="scaled_linear", clip_sample=False, steps_offset=1,
+                                        prediction_type=predicts, timestep_spacing="trailing")
+    decoder = vae(scaling_factor=10 if predicts == "epsilon" else 1)
+    return diffusers.StableDiffusionPipeline(decoder, clip(), tokenizer(), unet, scheduler, None, None, requires_safety_checker=False)
 
 
 def stable_diffusion_3() -> Any:
