@@ -58,13 +58,13 @@ static orw_status build(orw_network *network, const orw_dictionary *given) {
         if (orw_dictionary_get(given, *key))
             ORW_CALL(orw_dictionary_set(network->description, *key, "%s", orw_dictionary_get(given, *key)));
     orw_network_add_table(network, "weights", 1, &parameters);
-    if (!orw_dictionary_get(given, "straight_prediction") && !orw_dictionary_get(given, "beta_schedule"))
-        return orw_describe_real(network, given, "shift", 1, 1e-3, 1e3, &network->shift);
+    const bool diffuses = orw_dictionary_get(given, "beta_schedule");
+    if (!diffuses) ORW_CALL(orw_describe_real(network, given, "shift", 1, 1e-3, 1e3, &network->shift));
+    if (!diffuses && !orw_dictionary_get(given, "straight_prediction")) return ORW_OK;
     orw_schedule *schedule = network->plan = calloc(1, sizeof *schedule);
     if (!schedule) return orw_error(ORW_ERR_SYSTEM, "no memory for a schedule");
     network->schedule = schedule;
-    return (orw_dictionary_get(given, "beta_schedule") ? orw_schedule_describe
-                                                       : orw_schedule_describe_straight)(network, given, schedule);
+    return (diffuses ? orw_schedule_describe : orw_schedule_describe_straight)(network, given, schedule);
 }
 
 static void destroy(void *plan) {
