@@ -8,7 +8,7 @@
 #include "orw/home.h"
 #include "orw/labels.h"
 #include "orw/local.h"
-#include "orw/private/described.h"
+#include "orw/private/store.h"
 #include "orw/private/torch.h"
 #include "orw/textfile.h"
 #include "orw/tokenizer.h"

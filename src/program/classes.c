@@ -6,9 +6,9 @@
 
 #include "classes.h"
 #include "frame.h"
-#include "orw/private/described.h"
 #include "orw/private/prompted.h"
 #include "orw/private/shared_weights.h"
+#include "orw/private/store.h"
 #include "orw/scene.h"
 #include "samples.h"
 

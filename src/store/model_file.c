@@ -3,7 +3,7 @@
 #include "orw/latent.h"
 #include "orw/named.h"
 #include "orw/pipeline.h"
-#include "orw/private/described.h"
+#include "orw/private/store.h"
 #include "orw/private/torch.h"
 
 #include <inttypes.h>

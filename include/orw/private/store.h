@@ -1,6 +1,6 @@
-/* described.h - what kind of text a model file reads, without reading its weights. */
-#ifndef ORW_PRIVATE_DESCRIBED_H
-#define ORW_PRIVATE_DESCRIBED_H
+/* store.h - what kind of text a model file reads, without reading its weights. */
+#ifndef ORW_PRIVATE_STORE_H
+#define ORW_PRIVATE_STORE_H
 
 typedef enum orw_text_input {
     ORW_READS_NO_TEXT,  /* also of whatever is no model file */
