@@ -52,7 +52,7 @@ if [ "${1:-}" = --version ]; then
 fi
 
 # The library carries the worker of python: rewards.
-built_with() { echo Makefile; find python/orw/worker -name '*.py' 2> /dev/null | sort; }
+built_with() { echo Makefile; [ ! -d python/orw/worker ] || find python/orw/worker -name '*.py'; }
 
 library=$({ sources include src; built_with; } | digest)
 printf '#define ORW_VERSION "%s"\n' "$(text "$version")"

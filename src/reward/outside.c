@@ -186,10 +186,11 @@ static bool differ(double one, double other, double tolerance) {
 
 /* A sample is scored beside its copy and beside another. Both calls have one shape, so they round alike. Noise shows
  * between the copies, or else when the calls are repeated, which only a reward under suspicion pays for. */
-static orw_status check_independence(const orw_reward *reward, pair twins, pair mixed) {
+static orw_status check_independence(const orw_reward *reward, pair twins, pair mixed, double score[TRIED]) {
     enum { REPETITIONS = 8 }; /* a coin that is tossed once in a call passes them once in 65,536 times */
     ORW_CALL(orw_reward_score(reward, NULL, &twins.samples, twins.score));
     ORW_CALL(orw_reward_score(reward, NULL, &mixed.samples, mixed.score));
+    memcpy(score, mixed.score, sizeof mixed.score);
     const double apart = fabs(mixed.score[0] - mixed.score[1]), tolerance = isfinite(apart) ? 0.02 * apart : 0;
     if (differ(twins.score[0], twins.score[1], tolerance) || !differ(twins.score[0], mixed.score[0], tolerance))
         return ORW_OK;
@@ -205,8 +206,10 @@ static orw_status check_independence(const orw_reward *reward, pair twins, pair 
                      reward->label, twins.score[0], mixed.score[0]);
 }
 
-/* Of the data's first two samples, or of two striped pictures that differ in brightness and contrast. */
-static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size_t D, const int *conditions) {
+/* Of the data's first two samples, or of two striped pictures that differ in brightness and contrast. Sets their
+ * scores. */
+static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size_t D, const int *conditions,
+                                 double score[TRIED]) {
     ORW_LOCAL(orw_free) float *x = calloc(3 * D + 1, sizeof *x); /* the first sample twice, then the second */
     if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for a sample");
     for (size_t k = 0; k < D; k++) {
@@ -214,7 +217,7 @@ static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size
         x[2 * D + k] = trial.samples ? trial.samples[D + k] : 0.6f * sinf(0.11f * (float)k) + 0.3f;
     }
     return check_independence(reward, (pair){.samples = {TRIED, 0, x, conditions}},
-                              (pair){.samples = {TRIED, 0, x + D, conditions}});
+                              (pair){.samples = {TRIED, 0, x + D, conditions}}, score);
 }
 
 /* A budget's samples are scored one by one, and `orw reward` measures what training refuses. */
@@ -240,7 +243,7 @@ orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, c
     /* Only python: can tell a rejected sample from a mistake. */
     const bool tries = !orw_trial_may_fail(host) || strcmp(kind->name, "python") == 0;
     if (status == ORW_OK && is_trained_in_batches(&made, host))
-        status = try_in_batches(&made, trial, D, samples.conditions);
+        status = try_in_batches(&made, trial, D, samples.conditions, score);
     else if (status == ORW_OK && tries)
         status = score_trial(&made, host, argument, &samples, score);
     if (status == ORW_OK && trial.must_score && !isfinite(score[0]) && !isfinite(score[1]))

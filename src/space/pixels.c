@@ -87,7 +87,8 @@ orw_status orw_pixels_describe_flow(const orw_space *space, const orw_config *co
 }
 
 static bool matches_pixels(const orw_space *space) {
-    return !orw_space_arrays.matches(space);
+    const orw_shape shape = orw_pixels_shape(space);
+    return shape.height != 1 || shape.width != 1;
 }
 
 const orw_space_kind orw_space_pixels = {.name = "pixels",

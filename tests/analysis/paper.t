@@ -54,7 +54,7 @@ run env PATH="$PWD/few" PERL5OPT="-I$PWD/few -MMinimal" "$steps" draw report --o
 is "$status $err $(order out)" "0  claims target_image-C7" "without gnuplot the report has its verdicts"
 is "$(grep -c gnuplot out/report.html) $(grep -c 'not drawn' out/report.html)" "1 0" "and one line on its curves"
 
-echo 'main orw 0.1 reward=python:/home/me/symmetry.py base.init=/models/digits.h5 reward_mean:0:1' | "$ORW_ROOT/tests/analysis/world.pl" tuned tune 1
+echo 'main orw 0.1 reward=python:symmetry.py base.init=digits.h5 reward_mean:0:1' | "$ORW_ROOT/tests/analysis/world.pl" tuned tune 1
 mkdir tuned/tune && touch tuned/tune.conf
 printf '%-15s%s\n' 'mean reward' '0 before, 1 <after>' > tuned/tune/summary.txt
 "$steps" report --out tuned

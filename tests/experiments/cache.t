@@ -64,7 +64,7 @@ for score in probability logit; do
 done
 is "$(grep -c 'takes its samples from samples.cache' log)" 1 "nor a reward's own key"
 is "$(grep -c 'takes its scores from samples.cache' log)" 0 "which does decide the scores"
-for setting in run.seeds=2 solver.steps=3 finetune.batch=8 finetune.clamp=true parallel.piece=1 pretrain.updates=9; do
+for setting in run.seeds=2 solver.steps=3 finetune.batch=8 finetune.clamp=false parallel.piece=1 pretrain.updates=9; do
     go "$setting" --set "$cache" --set "$setting" --set finetune.rounds=1 --set run.orw.alpha=0
     is "$status $hits" "0 1" "$setting does: of two runs only the second finds them"
 done

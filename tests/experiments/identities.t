@@ -28,7 +28,7 @@ another() {
 fixed='^incidental.experiment[.](driver|claims) '
 # What may be incidental, and what a run may know only through its parents' digests: nothing joins them by oversight.
 allowed=' checkpoint.updates checkpoint.rounds checkpoint.seconds checkpoint.keep samples.cache data.directory theory.tests theory.seeds variants.methods
-    finetune.call_limit reward.timeout sd3.recompute pretrain.start pretrain.teacher pretrain.guide '
+    finetune.call_limit finetune.patience reward.timeout sd3.recompute pretrain.start pretrain.teacher pretrain.guide '
 parents=' model pretrain classifier_a classifier_b class_encoder detector judge dual_encoder preference data sprites prompts lora
     theory points minimiser mixture coupling tilts scenes.seed scenes.count scenes.objects scenes.cubes scenes.noise
     scenes.held_out scenes.held_out_seed sd3 '
