@@ -9,14 +9,13 @@
 #include "orw/local.h"
 #include "outside.h"
 
-enum { DIGEST = 16 }; /* characters */
-
 static orw_status add_part(orw_parts *parts, const char *role, const char *digest, const char *name) {
     char *key = ORW_FORMAT(ORW_PART "%s", role);
     while (orw_dictionary_get(parts->version, key) && strlen(key) + 1 < ORW_FORMATTED) strcat(key, "'");
     for (char *c = key; *c; c++)
         if (*c == '\t' || *c == '\n') *c = ' ';
-    return orw_dictionary_set(parts->version, key, "%.*s %.*s", DIGEST, digest, (int)strcspn(name, "\n"), name);
+    return orw_dictionary_set(parts->version, key, "%.*s %.*s", ORW_PART_DIGEST, digest, (int)strcspn(name, "\n"),
+                              name);
 }
 
 orw_status orw_parts_add_text(orw_parts *parts, const char *role, const char *text, const char *name) {
@@ -56,42 +55,19 @@ bool orw_is_python_source(const char *path) {
 
 /* ---------------------------------------------------------------- parts that are found later -------------------- */
 
-static bool has_role(const char *key, const char *role) {
+bool orw_part_has_role(const char *key, const char *role) {
     return strncmp(key, ORW_PART, strlen(ORW_PART)) == 0 && strncmp(key + strlen(ORW_PART), role, strlen(role)) == 0;
 }
 
-static bool is_written(const char *value) {
+bool orw_part_is_written(const char *value) {
     return strncmp(value, ORW_WRITTEN " ", strlen(ORW_WRITTEN " ")) == 0;
-}
-
-/* A path that begins with neither "/" nor "./" starts from the folder of the reward's file. */
-static const char *digest_now(const orw_dictionary *now, const char *path, char digest[ORW_SHA256_TEXT]) {
-    char file[ORW_REWARD_ARGUMENT];
-    orw_python_file(orw_dictionary_get(now, "argument"), file);
-    ORW_LOCAL(orw_free) char *real = realpath(file, NULL);
-    const int folder = real && *path != '/' && strncmp(path, "./", 2) != 0 ? (int)(basename(real) - real) : 0;
-    return orw_reward_digest_file(ORW_FORMAT("%.*s%s", folder, real ? real : "", path), digest) == ORW_OK ? digest
-                                                                                                          : "missing";
-}
-
-orw_status orw_parts_add_reads(const orw_dictionary *before, orw_dictionary *now) {
-    for (int i = 0; i < orw_dictionary_size(before); i++) {
-        const char *key, *value;
-        char digest[ORW_SHA256_TEXT];
-        orw_dictionary_at(before, i, &key, &value);
-        if (!has_role(key, ORW_ROLE_READ) || orw_dictionary_get(now, key)) continue;
-        const char *path = key + strlen(ORW_PART ORW_ROLE_READ);
-        ORW_CALL(orw_dictionary_set(now, key, "%.*s %s", DIGEST,
-                                    is_written(value) ? ORW_WRITTEN : digest_now(now, path, digest), path));
-    }
-    return ORW_OK;
 }
 
 orw_status orw_parts_complete(orw_dictionary *version, const orw_dictionary *from) {
     for (int i = 0; i < orw_dictionary_size(from); i++) {
         const char *key, *value;
         orw_dictionary_at(from, i, &key, &value);
-        if (has_role(key, "") && !orw_dictionary_get(version, key))
+        if (orw_part_has_role(key, "") && !orw_dictionary_get(version, key))
             ORW_CALL(orw_dictionary_set(version, key, "%s", value));
     }
     return ORW_OK;
@@ -107,7 +83,7 @@ static const char *name_of(const char *value) {
 /* The same words for an interpreter may lead to another path on another node, or after a project has moved. */
 static bool is_same(const char *key, const char *one, const char *other) {
     if (strcmp(key, ORW_PART "python.interpreter") == 0 && strcmp(name_of(one), name_of(other)) == 0) return true;
-    return strncmp(one, other, DIGEST) == 0 || is_written(one) || is_written(other);
+    return strncmp(one, other, ORW_PART_DIGEST) == 0 || orw_part_is_written(one) || orw_part_is_written(other);
 }
 
 /* The parts of `one` that `other` lacks or, unless they are `gone`, has with another digest. */
@@ -117,8 +93,8 @@ static bool name_differences(const orw_dictionary *one, const orw_dictionary *ot
         const char *key, *value;
         orw_dictionary_at(one, i, &key, &value);
         const char *there = orw_dictionary_get(other, key);
-        if (!has_role(key, "") || (there && (gone || is_same(key, value, there)))) continue;
-        if (!there && (has_role(key, ORW_ROLE_READ) || has_role(key, ORW_ROLE_VARIABLE))) continue;
+        if (!orw_part_has_role(key, "") || (there && (gone || is_same(key, value, there)))) continue;
+        if (!there && (orw_part_has_role(key, ORW_ROLE_READ) || orw_part_has_role(key, ORW_ROLE_VARIABLE))) continue;
         differ = true;
         if (text)
             orw_append(text, ORW_FORMATTED, "%s%s%s", *text ? ", " : "", name_of(value),

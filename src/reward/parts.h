@@ -13,6 +13,10 @@
 #define ORW_ROLE_VARIABLE "variable " /* of a module, for a function of orw.tune */
 #define ORW_WRITTEN       "-"         /* in place of a digest: the reward writes this file, so it does not count */
 
+enum { ORW_PART_DIGEST = 16 };                             /* characters */
+bool orw_part_has_role(const char *key, const char *role); /* or one that begins so */
+bool orw_part_is_written(const char *value);
+
 /* Opens the reward, which runs nothing, and sets its parts and the keys kind, argument, identity and label. */
 orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term, orw_dictionary *version);
 /* Appends the names of the parts that differ to text[ORW_FORMATTED], if it is not NULL. Returns whether there are any.

@@ -47,3 +47,26 @@ orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term,
     }
     return add_listed(&parts, config);
 }
+
+/* A path that begins with neither "/" nor "./" starts from the folder of the reward's file. */
+static const char *digest_now(const orw_dictionary *now, const char *path, char digest[ORW_SHA256_TEXT]) {
+    char file[ORW_REWARD_ARGUMENT];
+    orw_python_file(orw_dictionary_get(now, "argument"), file);
+    ORW_LOCAL(orw_free) char *real = realpath(file, NULL);
+    const int folder = real && *path != '/' && strncmp(path, "./", 2) != 0 ? (int)(basename(real) - real) : 0;
+    return orw_reward_digest_file(ORW_FORMAT("%.*s%s", folder, real ? real : "", path), digest) == ORW_OK ? digest
+                                                                                                          : "missing";
+}
+
+orw_status orw_parts_add_reads(const orw_dictionary *before, orw_dictionary *now) {
+    for (int i = 0; i < orw_dictionary_size(before); i++) {
+        const char *key, *value;
+        char digest[ORW_SHA256_TEXT];
+        orw_dictionary_at(before, i, &key, &value);
+        if (!orw_part_has_role(key, ORW_ROLE_READ) || orw_dictionary_get(now, key)) continue;
+        const char *path = key + strlen(ORW_PART ORW_ROLE_READ);
+        ORW_CALL(orw_dictionary_set(now, key, "%.*s %s", ORW_PART_DIGEST,
+                                    orw_part_is_written(value) ? ORW_WRITTEN : digest_now(now, path, digest), path));
+    }
+    return ORW_OK;
+}

@@ -86,3 +86,9 @@ json_t *orw_pipeline_config(const orw_network *network, bool scheduler) {
     json_decref(config);
     return NULL;
 }
+
+bool orw_is_schedule_key(const char *key) {
+    return orw_is_choice("num_train_timesteps|beta_schedule|beta_start|beta_end|prediction_type|"
+                         "rescale_betas_zero_snr|variance_type|clip_sample|shift",
+                         key);
+}

@@ -16,12 +16,6 @@ static const char of_samplers[] =
     "tensor_format|thresholding|time_shift_type|timestep_scaling|timestep_spacing|timestep_values|upscale_mode|"
     "use_beta_sigmas|use_dynamic_shifting|use_exponential_sigmas|use_karras_sigmas|use_lu_lambdas";
 
-bool orw_is_schedule_key(const char *key) {
-    return orw_is_choice("num_train_timesteps|beta_schedule|beta_start|beta_end|prediction_type|"
-                         "rescale_betas_zero_snr|variance_type|clip_sample|shift",
-                         key);
-}
-
 static bool says(const json_t *config, const char *key, const char *word) {
     const char *text = json_string_value(json_object_get(config, key));
     return text && strcmp(text, word) == 0;

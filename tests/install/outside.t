@@ -59,7 +59,7 @@ is "$(completed _orw_finetune finetune x.conf --set weight.no)" weight.normalise
 is "$(completed _orw_finetune finetune x.conf --ext)" --extend "and of a driver's options"
 
 # ---- a program outside of the tree
-is "$(cd "$orw/include/orw" && grep -L compatibility ./*.h)" ./reward_plugin.h "the library's headers say what is kept for compatibility"
+is "$(cd "$orw/include/orw" && grep -L 'programs should not use' ./*.h)" ./reward_plugin.h "the library's headers say what programs should not use"
 cp "$share/examples/toy.c" .
 [ "$(wc -l < toy.c)" -le 80 ]
 report $? "a program of at most 80 lines"

@@ -18,11 +18,6 @@ enum { MOST_READS = 32 }; /* a pipe holds 16 times what is read at once */
 
 /* ---------------------------------------------------------------- starting -------------------------------------- */
 
-void orw_child_close(int *end) {
-    if (*end >= 0) close(*end);
-    *end = -1;
-}
-
 /* A pipe whose ends are none of the standard ones, which may be closed here. */
 static bool make_pipe(int ends[2]) {
     if (pipe2(ends, O_CLOEXEC) != 0) return false;

@@ -3,6 +3,7 @@
 #define ORW_CHILD_PROCESS_H
 
 #include <math.h>
+#include <unistd.h>
 
 #include "orw/private/child.h"
 #include "watchdog.h"
@@ -51,7 +52,11 @@ int orw_caller_connect(orw_child *child, const orw_child_command *command, char 
 typedef enum orw_caller_news { ORW_CALLER_SILENT, ORW_CALLER_TOLD_END, ORW_CALLER_LOST } orw_caller_news;
 orw_caller_news orw_caller_poll(orw_child *child); /* sets `status` */
 
-void orw_child_close(int *end); /* of a pipe, which becomes -1 */
+static inline void orw_child_close(int *end) {
+    if (*end >= 0) close(*end);
+    *end = -1;
+}
+
 void orw_child_hear(orw_child *child);
 bool orw_child_is_gone(orw_child *child);
 bool orw_child_await(orw_child *child, double seconds); /* returns whether it has ended */
