@@ -1,5 +1,6 @@
 /* source.c - the files and folders that stand for a flow in PyTorch, and the network that one of them gives. */
 #include <string.h>
+#include <unistd.h>
 
 #include "orw/home.h"
 #include "orw/local.h"
