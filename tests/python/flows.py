@@ -71,6 +71,9 @@ def table(run, name):
 
 
 class Flows(unittest.TestCase):
+    def setUp(self):
+        torch.manual_seed(0)
+
     def test_each_convention_draws_the_same(self):
         network = Gaussian()
         noise = (draw(orw.Flow(network, (2, 3))) - network.mean.detach().numpy()) / 0.5
@@ -96,7 +99,6 @@ class Flows(unittest.TestCase):
             np.testing.assert_allclose(theirs[column], ours[column], rtol=5e-3, atol=1e-5, err_msg=column)
 
     def test_any_ranks_and_the_caller_itself_give_the_same_bits(self):
-        torch.manual_seed(0)
         layers = nn.Sequential(nn.Linear(4, 8), nn.SiLU(), nn.Linear(8, 3))
         network = get_peft_model(layers, LoraConfig(r=2, target_modules=["0", "2"]))
         before = copy.deepcopy(network.state_dict())
@@ -110,10 +112,11 @@ class Flows(unittest.TestCase):
 
     def test_bfloat16_learns(self):
         network = Gaussian().bfloat16()
-        settings = {"finetune.rate": 0.05, "finetune.warmup": 0, "finetune.batch": 64, "finetune.minibatch": 64}
+        settings = {"finetune.rate": 0.05, "finetune.warmup": 0, "finetune.batch": 64, "finetune.minibatch": 64, "finetune.updates_per_round": 8,
+                    "behaviour.ema": 0}
         result = tune(orw.Flow(network, (2, 3)), lambda x: x[:, 0, 2], settings, out="half")
         self.assertEqual(result.state_dict()["mean"].dtype, torch.bfloat16)
-        self.assertGreater(result.state_dict()["mean"][0, 2], 0.05)
+        self.assertGreater(result.state_dict()["mean"][0, 2], 0.2)
         self.assertEqual(result.sample(5).shape, (5, 2, 3))
 
     def test_autocast_sees_new_weights(self):
@@ -134,7 +137,7 @@ class Flows(unittest.TestCase):
             return orw.Flow(network or nn.Linear(3, 3), 3, forward=forward)
 
         for words, wrong in ((r"shape \(2, 1\).*\(2, 3\)", flow(lambda network, t, x: network(x)[:, :1])),
-                             ("NaN", flow(lambda network, t, x: network(x).log())),
+                             ("NaN", flow(lambda network, t, x: network(x) * torch.nan)),
                              ("rest of the batch", flow(lambda network, t, x: network(x - x.mean(0)))),
                              ("complex", flow(lambda network, t, x: network(x + 0j).real, nn.Linear(3, 3, dtype=torch.cfloat))),
                              ("random", flow(lambda network, t, x: network(x) + torch.rand(3))),

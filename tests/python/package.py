@@ -36,7 +36,7 @@ class Package(unittest.TestCase):
         self.assertEqual(about["stale"].tolist(), [False, False, True, False])
         self.assertEqual(about["group"].tolist(), ["base", "orw", "orw", "orw"])
         columns = ["experiment", "method", "alpha", "seed", "complete", "finetune.rounds", "finetune.clamp"]
-        self.assertEqual(about.loc[NAME, columns].tolist(), ["finetune", "orw", 0.5, 1, True, 3, False])
+        self.assertEqual(about.loc[NAME, columns].tolist(), ["finetune", "orw", 0.5, 1, True, 3, True])
 
     def test_a_group_with_a_base_model_of_its_own(self):
         about = orw.runs("bases").groupby("run").first()
