@@ -51,7 +51,7 @@ like "$(cat said)" "warning: base.pace has no effect" "a model that has its inpu
 fails "base.prompts: prompt 2 is empty" "an empty prompt" tune --set 'base.prompts=a dog | | a cat' --out no
 fails "base.prompts: found 'a dog' twice" "one twice" tune --set 'base.prompts=a dog | a dog | a cat' --out no
 fails "data.set: found sprites beside base.prompts" "beside images" tune --set 'base.prompts=a dog | a cat' --set data.set=sprites --out no
-fails "base.init: .*expected a U-Net" "another kind of model" tune --set 'base.prompts=a dog | a cat' --set base.init=scenes --out no
+fails "base.init: .*expected a U-Net" "another kind of model" tune --set 'base.prompts=a dog | a cat' --set base.init=digits-latent --out no
 
 # ---- the metric
 "$orw" export --images all/ file/finetune/runs/base/samples/final.h5 > /dev/null
