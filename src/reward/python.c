@@ -139,8 +139,8 @@ static bool prepare_trial(orw_worker *me) {
     return quiet;
 }
 
-/* What is written from now on is no input of the reward, even for a process that is started again. Files get their times from
- * this clock. */
+/* What is written from now on is no input of the reward, even for a process that is started again. Files get their
+ * times from this clock. */
 static void append_time(char key[ORW_REWARD_IDENTITY]) {
     struct timespec now;
     clock_gettime(CLOCK_REALTIME_COARSE, &now);
