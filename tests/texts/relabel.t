@@ -41,6 +41,7 @@ updates_per_round = 12
 batch = 32
 minibatch = 6
 relabel = true
+clamp = false
 optimiser = muon
 rate = 5e-3
 [run.orw]
