@@ -101,8 +101,8 @@ static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size
         x[k] = x[D + k] = trial.samples ? trial.samples[k] : 0.2f * sinf(0.7f * (float)k) - 0.3f;
         x[2 * D + k] = trial.samples ? trial.samples[D + k] : 0.6f * sinf(0.11f * (float)k) + 0.3f;
     }
-    return check_independence(reward, (pair){.samples = {TRIED, 0, x, conditions}},
-                              (pair){.samples = {TRIED, 0, x + D, conditions}}, score);
+    const pair twins = {.samples = {TRIED, 0, x, conditions}}, mixed = {.samples = {TRIED, 0, x + D, conditions}};
+    return check_independence(reward, twins, mixed, score);
 }
 
 /* A budget's samples are scored one by one, and `orw reward` measures what training refuses. */

@@ -119,7 +119,7 @@ def reward(images):
                            Union[Image, List[Image]], "tuple[Image, ...] | None"):
             self.assertEqual(annotated(annotation), PILLOW, annotation)
         for annotation in ("torch.Tensor", "Tensor", "torch.FloatTensor", "Optional[torch.Tensor]", "torch.Tensor | list[Image] | None",
-                           "Annotated[Tensor, 1]", Union["Tensor", List[Image]]):
+                           "Annotated[Tensor, 1]", Union["Tensor", List[Image]]):  # noqa: F821
             self.assertEqual(annotated(annotation), TENSOR, annotation)
         for annotation in (np.ndarray, "np.ndarray | torch.Tensor", "tf.Tensor", list, Image, "a batch", "NDArray[np.float32]"):
             self.assertEqual(annotated(annotation), "", annotation)

@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""measure.py OUT [CASE/REWARD/SEED | KEY=VALUE]... - tunes flows of flows.py with the defaults of orw.tune, and prints a line for each.
+"""tune_flows.py OUT [CASE/REWARD/SEED | KEY=VALUE]... - tunes flows of flows.py with the defaults of orw.tune, and prints a line for each.
 
 The samples are drawn by PyTorch alone, from result.state_dict(). Selection is the best of N base samples, with the N of the same win rate."""
 from __future__ import annotations
