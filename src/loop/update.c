@@ -7,8 +7,8 @@
 #include "adapt.h"
 #include "baseline.h"
 #include "minibatch.h"
-#include "target.h"
 #include "orw/local.h"
+#include "target.h"
 
 typedef struct round_context {
     orw_finetune_state *state;
