@@ -58,6 +58,7 @@ requirements:
     - curl
     - cloudpickle
     - h5py
+    - huggingface_hub
     - numpy
     - pandas
     - pillow

@@ -45,7 +45,7 @@ sed -e "s|@VERSION@|$VERSION|; s|@CFLAGS@|$CFLAGS $(mpi '^-[ID]')|; s|@LIBS@|$LI
 
 # What serves only to build, test or publish stays behind.
 shared_files() {
-    find analysis docs examples jobs python results/published data/drawn data/mnist data/perl data/sprites packaging/licences -type f \
+    find analysis docs examples jobs python results/published data/drawn data/mnist data/sprites packaging/licences -type f \
         ! -name '*.pyc' ! -path jobs/site.conf
     find data data/models -maxdepth 1 -type f \( -path 'data/models/*' -o -name 'fetch*' -o -name README.md -o -name SHA256SUMS \)
     find experiments -type f ! -name '*.[ch]' ! -name '*.pyc'

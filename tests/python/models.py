@@ -96,7 +96,7 @@ def reward(images):
         self.assertTrue(os.path.exists("asked"))
 
     def test_a_name_of_the_hub(self):
-        def snapshot_download(name, allow_patterns):
+        def snapshot_download(name, revision, allow_patterns):
             if name != "someone/tiny":
                 raise LookupError("404")
             for path in (path for pattern in allow_patterns for path in MODEL.glob(pattern)):
@@ -104,7 +104,8 @@ def reward(images):
                 shutil.copy(path, Path("cache", path.relative_to(MODEL)))
             return "cache"
 
-        hub = types.SimpleNamespace(snapshot_download=snapshot_download, try_to_load_from_cache=lambda *_: None, __spec__=True)
+        listed = types.SimpleNamespace(siblings=[types.SimpleNamespace(rfilename=path) for path in orw.fetch.files_in(MODEL)])
+        hub = types.SimpleNamespace(snapshot_download=snapshot_download, model_info=lambda *_, **__: listed, try_to_load_from_cache=lambda *_: None)
         with mock.patch.dict(sys.modules, huggingface_hub=hub):
             self.assertIn("mean reward", orw.tune(model="someone/tiny", reward="brightness", out="hub", jobs=1, quiet=True, settings=TINY).summary)
             self.assertRaisesRegex(orw.TuneError, "someone/else.*404", orw.tune, "someone/else", "brightness")

@@ -173,6 +173,7 @@ class Refusals(unittest.TestCase):
         os.mkdir("xl")
         Path("xl/model_index.json").write_text(json.dumps({"_class_name": "StableDiffusionXLPipeline", "text_encoder": ["transformers", "CLIPTextModel"]}))
         with mock.patch("huggingface_hub.snapshot_download", return_value=os.path.abspath("xl")) as download, \
+                mock.patch("huggingface_hub.model_info", side_effect=OSError), \
                 mock.patch("huggingface_hub.try_to_load_from_cache", lambda _, name: f"xl/{name}" if download.called else None):
             for model in ("xl", "someone/xl"):
                 self.assertRaisesRegex(orw.TuneError, "StableDiffusionXLPipeline.*FluxPipeline", orw.tune, model, "brightness", prompts=PROMPTS)
