@@ -10,21 +10,21 @@ CC       := mpicc
 PKG      ?= pkg-config
 # conda's pkg-config searches $PREFIX, where that is set, instead of the active environment.
 ASK_PKG  := env -u PREFIX $(PKG)
-MODULES  := gsl libpng libjpeg jansson openssl zlib libzip libxxhash libutf8proc
+PACKAGES := gsl libpng libjpeg jansson openssl zlib libzip libxxhash libutf8proc
 HDF5      = $(shell PKG='$(ASK_PKG)' CC='$(CC)' scripts/make/hdf5.sh $(1))
 HDF5_LIBS := $(call HDF5,--libs)
 BLAS     := $(shell $(ASK_PKG) --exists openblas 2>/dev/null && echo openblas || echo blas)
-CPPFLAGS := -Iinclude -I$(BUILD)/include -D_GNU_SOURCE $(shell $(ASK_PKG) --cflags $(MODULES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
+CPPFLAGS := -Iinclude -Isrc -I$(BUILD)/include -D_GNU_SOURCE $(shell $(ASK_PKG) --cflags $(PACKAGES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
 # -g1 gives backtraces and profilers their line numbers, and compiles much faster than -g.
 OPTIMISE := -O2
 CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one. A glibc older than 2.34 has shm_open in librt.
 # OpenBLAS leads the list, because the loader searches it in order for thousands of OpenBLAS's own symbols at every start.
-LDLIBS   := $(filter-out -lgslcblas,$(shell $(ASK_PKG) --libs $(BLAS) $(MODULES) 2>/dev/null)) $(HDF5_LIBS) -ldl -lrt -lpthread -lm
+LDLIBS   := $(filter-out -lgslcblas,$(shell $(ASK_PKG) --libs $(BLAS) $(PACKAGES) 2>/dev/null)) $(HDF5_LIBS) -ldl -lrt -lpthread -lm
 # pkg-config prints no flags at all if one module is missing. Only targets that need the flags check, and not where LDLIBS is given.
-MISSING   = $(strip $(shell $(ASK_PKG) --exists $(MODULES) $(BLAS) 2>/dev/null || \
-              for module in $(MODULES) $(BLAS); do $(ASK_PKG) --exists $$module 2>/dev/null || echo $$module; done) $(if $(HDF5_LIBS),,parallel-HDF5))
+MISSING   = $(strip $(shell $(ASK_PKG) --exists $(PACKAGES) $(BLAS) 2>/dev/null || \
+              for module in $(PACKAGES) $(BLAS); do $(ASK_PKG) --exists $$module 2>/dev/null || echo $$module; done) $(if $(HDF5_LIBS),,parallel-HDF5))
 REQUIRE_LIBRARIES = $(and $(filter file,$(origin LDLIBS)),$(MISSING),$(error $(PKG) does not find $(MISSING); see Requirements in docs/running.md))
 KERNEL_OPTIMISE := -O3
 ifneq ($(SANITIZE)$(FUZZER),)
@@ -40,9 +40,10 @@ CFLAGS   += -fsanitize=fuzzer-no-link,float-cast-overflow -fno-sanitize-recover=
 LDFLAGS  += -fsanitize=fuzzer
 endif
 
-ROOMS     := base parallel data tensor model store flow encoder reward method metric space fit reader search loop program
+# In their order: each may use those before it (scripts/dev/modules.sh).
+MODULES   := base parallel data table tensor model store flow encoder reward method metric space fit scenes search loop program
 KERNELS   := src/tensor/kernels.c
-SOURCES   := $(filter-out $(KERNELS),$(foreach room,$(ROOMS),$(wildcard src/$(room)/*.c src/$(room)/*/*.c)))
+SOURCES   := $(filter-out $(KERNELS),$(foreach module,$(MODULES),$(wildcard src/$(module)/*.c src/$(module)/*/*.c)))
 OBJECTS   := $(SOURCES:%.c=$(BUILD)/obj/%.o)
 CLI       := $(wildcard src/cli/*.c src/cli/*/*.c)
 DRIVERS   := $(patsubst experiments/%/main.c,$(BUILD)/bin/%,$(wildcard experiments/*/main.c))
@@ -123,7 +124,7 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/flags
 $(BUILD)/obj/%.o: %.cc $(BUILD)/flags
 	@mkdir -p $(@D)
 	@echo "cc $<"
-	@$(CC) -Iinclude $(PIECES_FLAGS) -O1 -g1 -fPIC -Wall -Wextra $(filter -Werror,$(CFLAGS)) -MMD -MP -c -o $@ $<
+	@$(CC) -Iinclude -Isrc $(PIECES_FLAGS) -O1 -g1 -fPIC -Wall -Wextra $(filter -Werror,$(CFLAGS)) -MMD -MP -c -o $@ $<
 $(BUILD)/include/orw_optional.h: FORCE
 	@mkdir -p $(@D)
 	@line='#define ORW_HAS_SENTENCEPIECE $(if $(filter yes,$(SENTENCEPIECE)),1,0)'; echo "$$line" | cmp -s - $@ || echo "$$line" > $@
@@ -139,7 +140,7 @@ $(BUILD)/obj/src/encoder/text/pieces_absent.o: $(BUILD)/include/orw_optional.h
 $(patsubst %,$(BUILD)/obj/src/%.o,fit/optimiser data/dataset metric/metric): private CFLAGS += $(KERNEL_OPTIMISE)
 
 # This code spends its time in the functions that it calls, and compiles faster with -O1. `orw bench` has timed loops of its own.
-$(foreach prefix,src/base/config src/store/ src/reader/ src/program/ src/cli/ experiments/text_image/ tests/,$(BUILD)/obj/$(prefix)%.o): private OPTIMISE := -O1
+$(foreach prefix,src/base/config src/store/ src/scenes/train/ src/program/ src/cli/ experiments/text_image/ tests/,$(BUILD)/obj/$(prefix)%.o): private OPTIMISE := -O1
 $(BUILD)/obj/src/cli/bench/%.o: private OPTIMISE := -O2
 
 define isa_rule
@@ -206,7 +207,7 @@ install: build $(if $(filter yes,$(SHARED)),shared)
 	@$(MAKE) --no-print-directory install-built
 install-built:
 	$(REQUIRE_LIBRARIES)
-	@CC='$(CC)' CFLAGS='$(filter-out -Iinclude -I$(BUILD)/include -D_GNU_SOURCE,$(CPPFLAGS))' LIBS='$(LDLIBS)' VERSION='$(VERSION)' \
+	@CC='$(CC)' CFLAGS='$(filter-out -Iinclude -Isrc -I$(BUILD)/include -D_GNU_SOURCE,$(CPPFLAGS))' LIBS='$(LDLIBS)' VERSION='$(VERSION)' \
 	  BUILD='$(BUILD)' SHARED='$(SHARED)' SONAME='$(SONAME)' scripts/make/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
 # The library's objects once more, position-independent, in a folder of their own: programs are linked statically and stay as fast as they are.
 ifeq ($(filter -fPIC,$(CFLAGS)),)
@@ -235,7 +236,7 @@ lint:
 	scripts/dev/modules.sh
 	scripts/dev/lint.sh
 	cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --enable=warning,portability \
-	  --suppress=missingIncludeSystem --suppress=unknownMacro --suppress='uninitvar:src/tensor/kernels_*.part.h' -Iinclude src experiments
+	  --suppress=missingIncludeSystem --suppress=unknownMacro --suppress='uninitvar:src/tensor/kernels_*.part.h' -Iinclude -Isrc src experiments
 
 clean:
 	rm -rf $(BUILD)

@@ -6,7 +6,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "orw/loop.h"
+#include "loop/loop.h"
 #include "scratch.h"
 #include "tap.h"
 

@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/model.h"
+#include "model/model.h"
 
 /* "kind=mlp dimension=3 hidden=": pairs separated by blanks; a later pair replaces an earlier one. Caller destroys. */
 static inline orw_dictionary *description_of(const char *pairs) {

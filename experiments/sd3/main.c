@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/latent.h"
-#include "orw/program.h"
-#include "orw/prompts.h"
+#include "encoder/prompts.h"
+#include "model/latent.h"
+#include "program/program.h"
 
 static const orw_option sd3_options[] = {
     {"sd3.model", ORW_TEXT, "", "", 0, 0, NULL, "model file that orw import made of the transformer", ORW_STAGE_DATA},

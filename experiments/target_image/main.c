@@ -1,5 +1,5 @@
 /* target_image - one of the names of the program in src/program/drivers.c. The experiment is its configurations. */
-#include "orw/experiment.h"
+#include "program/experiment.h"
 
 int main(int argc, char **argv) {
     return orw_experiment_main(argc, argv, "target_image");

@@ -68,7 +68,7 @@ static orw_status look(const void *context, orw_tape *tape, const orw_batch *bat
         ORW_CALL(orw_reward_score(self->reward[r], tape, &samples, scores));
         for (int i = 0; i < count; i++) out[i * width + SCORE + r] = (float)scores[i];
     }
-    ORW_CALL(orw_detector_features(judge, tape, self->judge.values, count, samples.x, found));
+    ORW_CALL(orw_network_features(judge, tape, self->judge.values, count, samples.x, found));
     for (int i = 0; i < count; i++)
         memcpy(out + i * width + FEATURES, found + (size_t)i * (size_t)features, (size_t)features * sizeof *found);
     return measures_embeddings(self) ? embed(self, tape, count, samples.x, out) : ORW_OK;

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/context.h"
+#include "base/context.h"
 #include "text_image.h"
 
 /* What is run or looked at: a policy under prompts and rewards, and what that depends on besides the policy. */

@@ -3,8 +3,8 @@
 #ifndef TEXT_IMAGE_H
 #define TEXT_IMAGE_H
 
-#include "orw/program.h"
-#include "orw/reader.h"
+#include "program/program.h"
+#include "scenes/reward_networks.h"
 
 typedef struct experiment experiment;
 

@@ -4,7 +4,7 @@
  * closed form at alpha = 0. */
 #include <math.h>
 
-#include "orw/wasserstein.h"
+#include "metric/wasserstein.h"
 #include "theory.h"
 
 #define BOUND(_)                                                                                                       \

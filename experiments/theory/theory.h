@@ -2,7 +2,7 @@
 #ifndef ORW_EXPERIMENT_THEORY_H
 #define ORW_EXPERIMENT_THEORY_H
 
-#include "orw/program.h"
+#include "program/program.h"
 
 enum {
     SEEDS_MOST = 16,

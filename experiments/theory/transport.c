@@ -4,7 +4,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/wasserstein.h"
+#include "metric/wasserstein.h"
 #include "theory.h"
 
 enum { STEPS = 32, JACOBIANS = 64 };

@@ -16,8 +16,8 @@
 #ifndef ORW_ORW_H
 #define ORW_ORW_H
 
-#include "orw/program.h"
-#include "orw/version.h"
+#include "base/version.h"
+#include "program/program.h"
 
 /* The option tables that orw_finetune reads, for the list that orw_config_create takes. */
 #define ORW_FINETUNE_TABLES                                                                                            \

@@ -11,7 +11,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 
-MOST_CATEGORIES = 256  # src/data/table/type.h
+MOST_CATEGORIES = 256  # src/table/type.h
 LOOKS_NUMERIC = re.compile(r"[-+−$€£¥₹.,\s]*\d")  # with or without a unit
 
 

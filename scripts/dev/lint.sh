@@ -61,7 +61,7 @@ done
 lint_layout() { clang-format --dry-run -Werror "$@"; }
 # cppcheck does not see that the kernels' unrolled loops run. One configuration of the preprocessor keeps it quick.
 lint_c() {
-    cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --enable=warning,portability -D_GNU_SOURCE -Iinclude \
+    cppcheck --quiet --std=c11 --error-exitcode=1 --inline-suppr --enable=warning,portability -D_GNU_SOURCE -Iinclude -Isrc \
         --suppress=missingIncludeSystem --suppress=unknownMacro --suppress='uninitvar:src/tensor/kernels_*.part.h' "$@"
 }
 lint_shell() { shellcheck --external-sources --source-path=SCRIPTDIR --format=gcc "$@"; }

@@ -1,6 +1,6 @@
 /* arena.c - bump allocator for what lives as long as one micro-batch. */
-#include "orw/base.h"
-#include "orw/private/pages.h"
+#include "base.h"
+#include "pages.h"
 
 #include <stdlib.h>
 

@@ -1,10 +1,10 @@
 /* cgroup.c - finds the control groups of this process, in both versions. */
-#include "orw/private/cgroup.h"
+#include "cgroup.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
+#include "local.h"
 
 double orw_number_in_file(const char *folder, const char *name, const char *key) {
     char line[256];

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/home.h"
-#include "orw/local.h"
-#include "orw/textfile.h"
+#include "home.h"
+#include "local.h"
+#include "textfile.h"
 
 setting *orw_config_find(const orw_config *config, const char *key) {
     for (int i = 0; i < config->count; i++) {

@@ -2,7 +2,7 @@
 #ifndef ORW_BASE_CONFIG_H
 #define ORW_BASE_CONFIG_H
 
-#include "orw/config_lines.h"
+#include "config_lines.h"
 
 enum { ORW_CONFIG_LINE = 4096 }; /* bytes that hold a name and a value, unless its key declares a maximum */
 

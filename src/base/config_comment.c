@@ -8,7 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/textfile.h"
+#include "textfile.h"
 
 static bool is_mark(char c) {
     return c == ';' || c == '#';

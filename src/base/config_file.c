@@ -7,9 +7,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "orw/home.h"
-#include "orw/local.h"
-#include "orw/textfile.h"
+#include "home.h"
+#include "local.h"
+#include "textfile.h"
 
 enum { LONGEST_NAME = 197 }; /* bytes of a name, or of a section with its brackets */
 

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/textfile.h"
+#include "local.h"
+#include "textfile.h"
 
 /* 0: the key is of no section. */
 static size_t section_length(const setting *s) {

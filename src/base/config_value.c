@@ -7,8 +7,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/textfile.h"
+#include "local.h"
+#include "textfile.h"
 
 enum { longest_value = ORW_CONFIG_LINE - 96 }; /* the rest is for its name */
 

@@ -1,5 +1,5 @@
 /* context.c - the context of a configuration. */
-#include "orw/private/context.h"
+#include "context.h"
 
 #include "config.h"
 

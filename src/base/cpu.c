@@ -1,5 +1,5 @@
 /* cpu.c - which kernels this CPU can run, and the environment that its libraries need. */
-#include "orw/base.h"
+#include "base.h"
 
 #include <errno.h>
 #include <stdlib.h>

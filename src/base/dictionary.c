@@ -1,6 +1,6 @@
 /* dictionary.c - ordered string-to-string map: entries in the order in which they came, and an index of their keys'
  * digests, because a stranger's file may bring tens of thousands. */
-#include "orw/base.h"
+#include "base.h"
 #include "text.h"
 
 #include <limits.h>

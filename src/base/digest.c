@@ -1,5 +1,5 @@
 /* digest.c - XXH64 for speed (checkpoints, configurations), SHA-256 for data sets whose sums are published. */
-#include "orw/base.h"
+#include "base.h"
 
 #include <errno.h>
 #include <openssl/evp.h>

@@ -1,5 +1,5 @@
 /* digits.c - how many digits a score is printed with. Its offset may be far larger than its differences. */
-#include "orw/base.h"
+#include "base.h"
 
 #include <float.h>
 #include <math.h>

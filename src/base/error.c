@@ -1,5 +1,5 @@
 /* error.c - the text of this process's last error; the end of a process whose libraries cannot end. */
-#include "orw/base.h"
+#include "base.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

@@ -1,5 +1,5 @@
 /* files.c - directories, where a result may be written, and files that are replaced as a whole or not at all. */
-#include "orw/base.h"
+#include "base.h"
 
 #include <errno.h>
 #include <fcntl.h>

@@ -1,7 +1,7 @@
 /* gsl_random.c - the suite's random streams as a generator for GSL's distributions. */
 #include <stdlib.h>
 
-#include "orw/gsl.h"
+#include "gsl.h"
 
 static void gsl_philox_set(void *state, unsigned long seed) {
     *(orw_stream *)state = orw_stream_open(seed, ORW_PURPOSE_TEST, 0, 0);

@@ -4,7 +4,7 @@
 #include <setjmp.h>
 #include <signal.h>
 
-#include "orw/base.h"
+#include "base.h"
 
 static const int faults[] = {SIGSEGV, SIGBUS, SIGABRT, SIGFPE};
 enum { FAULTS = sizeof faults / sizeof *faults };

@@ -1,12 +1,12 @@
 /* home.c - ~/ is the home folder. */
-#include "orw/home.h"
+#include "home.h"
 
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/base.h"
+#include "base.h"
 
 static const char *home_folder(void) {
     const char *home = getenv("HOME");

@@ -1,5 +1,5 @@
 /* local.c - what lasts until the end of a block. */
-#include "orw/local.h"
+#include "local.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

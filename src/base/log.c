@@ -1,6 +1,6 @@
 /* log.c - what the program says while it runs: lines, warnings and progress, all on stderr, from one rank. */
-#include "orw/base.h"
-#include "orw/private/relay.h"
+#include "base.h"
+#include "relay.h"
 
 #include <errno.h>
 #include <fcntl.h>

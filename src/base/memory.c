@@ -1,10 +1,10 @@
 /* memory.c - is there room for what is about to be asked for? The system would grant it, and kill the program later. */
-#include "orw/base.h"
+#include "base.h"
 
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "orw/private/cgroup.h"
+#include "cgroup.h"
 
 static const size_t worth_asking = (size_t)64 << 20;
 

@@ -1,13 +1,13 @@
 /* named.c - from a model's name to its file or folder. */
-#include "orw/named.h"
-#include "orw/home.h"
+#include "named.h"
+#include "home.h"
 
 #include <ctype.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#include "orw/local.h"
-#include "orw/private/downloads.h"
+#include "downloads.h"
+#include "local.h"
 
 bool orw_model_is_bare_name(const char *text) {
     for (const char *c = text; *c; c++)

@@ -1,7 +1,7 @@
 /* nearest.c - how far a misspelt word is from a known one. */
 #include <string.h>
 
-#include "orw/base.h"
+#include "base.h"
 
 /* Levenshtein's distance; no more than the last row is kept. Longer words than the row are cut: they are far anyway. */
 int orw_edit_distance(const char *a, const char *b) {

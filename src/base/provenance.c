@@ -1,8 +1,8 @@
 /* provenance.c - what was built, from what, and what it runs on. */
-#include "orw/base.h"
-#include "orw/home.h"
-#include "orw/version.h"
+#include "base.h"
+#include "home.h"
 #include "orw_build.h"
+#include "version.h"
 
 #include <gsl/gsl_version.h>
 #include <hdf5.h>

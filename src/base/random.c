@@ -1,5 +1,5 @@
 /* random.c - counter-based random streams (Philox4x32-10, Salmon et al. 2011). */
-#include "orw/base.h"
+#include "base.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -1,10 +1,10 @@
 /* redact.c - takes folders and the arguments of commands out of the values of keys. */
-#include "orw/private/redact.h"
+#include "redact.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/textfile.h"
+#include "textfile.h"
 
 #define LOWER "abcdefghijklmnopqrstuvwxyz0123456789_"
 enum { DIGEST = 16 }; /* characters */

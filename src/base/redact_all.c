@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/redact.h"
-#include "orw/textfile.h"
+#include "redact.h"
+#include "textfile.h"
 
 #define SIGNS "abcdefghijklmnopqrstuvwxyz0123456789_-."
 

@@ -1,5 +1,5 @@
 /* shell.c - quotes a word for a shell. */
-#include "orw/private/shell.h"
+#include "shell.h"
 
 #include <string.h>
 

@@ -3,7 +3,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "orw/base.h"
+#include "base.h"
 
 static const double together = 0.25; /* seconds within which two such signals are one that came by two ways */
 

@@ -1,7 +1,7 @@
 /* text.c - strict conversions between text and numbers. */
 #include "text.h"
 
-#include "orw/textfile.h"
+#include "textfile.h"
 
 #include <errno.h>
 #include <limits.h>

@@ -1,5 +1,5 @@
 /* textfile.c - the bytes of a text file as plain lines: encodings, line ends, blanks, quotes, accents. */
-#include "orw/textfile.h"
+#include "textfile.h"
 
 #include <ctype.h>
 #include <errno.h>

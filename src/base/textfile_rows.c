@@ -2,7 +2,7 @@
  * it is in tables that are typed. */
 #include <string.h>
 
-#include "orw/textfile.h"
+#include "textfile.h"
 
 static const char separators[] = "\t,;|";
 enum { kinds = sizeof separators - 1 };

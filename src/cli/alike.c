@@ -3,11 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "images.h"
-#include "orw/features.h"
-#include "orw/local.h"
-#include "orw/metric.h"
-#include "orw/reward.h"
+#include "metric/features.h"
+#include "metric/metric.h"
+#include "reward/reward.h"
+#include "scenes/networks.h"
 #include "scoring.h"
 
 static const char usage[] =

@@ -1,8 +1,8 @@
 /* arguments.c - options and operands of the commands, read alike and refused alike. */
+#include "base/home.h"
+#include "base/named.h"
 #include "cli.h"
-#include "orw/home.h"
-#include "orw/named.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <errno.h>
 #include <stdlib.h>

@@ -3,7 +3,7 @@
 #ifndef ORW_CLI_H
 #define ORW_CLI_H
 
-#include "orw/base.h"
+#include "base/base.h"
 
 int orw_cli_bench(int argc, char **argv);
 int orw_cli_alike(int argc, char **argv);

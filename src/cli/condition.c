@@ -1,11 +1,11 @@
 /* condition.c - `orw condition`: a model that takes prompts, of one that takes none. */
-#include "orw/labels.h"
+#include "model/labels.h"
 
+#include "base/local.h"
 #include "cli.h"
-#include "orw/local.h"
-#include "orw/place.h"
-#include "orw/private/prompted.h"
-#include "orw/store.h"
+#include "fit/prompted.h"
+#include "store/place.h"
+#include "store/store.h"
 
 static const char usage[] =
     "usage: orw condition MODEL PROMPTS.txt OUT.h5 [--encoder NAME] [--pace N]\n"

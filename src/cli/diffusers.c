@@ -1,7 +1,7 @@
 /* diffusers.c - reading config.json of diffusers' SD3Transformer2DModel and AutoencoderKL, writing the first. */
 #include "diffusers.h"
-#include "orw/diffusion.h"
-#include "orw/pipeline.h"
+#include "model/diffusion.h"
+#include "store/pipeline.h"
 
 #include <jansson.h>
 #include <stdlib.h>

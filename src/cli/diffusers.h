@@ -2,7 +2,7 @@
 #ifndef ORW_CLI_DIFFUSERS_H
 #define ORW_CLI_DIFFUSERS_H
 
-#include "orw/model.h"
+#include "model/model.h"
 
 /* Adds the file's keys to a network's description: _class_name becomes model, null and [] become "none", other keys
  * that begin with _ are left out. */

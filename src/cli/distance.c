@@ -6,9 +6,10 @@
 #include <sys/stat.h>
 
 #include "judged.h"
-#include "orw/features.h"
-#include "orw/judge.h"
-#include "orw/metric.h"
+#include "metric/features.h"
+#include "metric/judge.h"
+#include "metric/metric.h"
+#include "scenes/networks.h"
 #include "scoring.h"
 
 #define ALL_ALIKE "0*brightness"

@@ -1,12 +1,12 @@
 /* export.c - `orw export`: run files as text that gnuplot, awk and people read; images as files that all others read.
  */
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "rows.h"
 #include "table.h"
 

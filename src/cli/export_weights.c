@@ -1,18 +1,18 @@
 /* export_weights.c - `orw export-weights`: a model file as safetensors, for PyTorch and everybody else. */
-#include "orw/pipeline.h"
+#include "store/pipeline.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "cli.h"
 #include "diffusers.h"
+#include "flow/flow.h"
+#include "flow/model_solver.h"
 #include "images.h"
-#include "orw/flow.h"
-#include "orw/imported.h"
-#include "orw/labels.h"
-#include "orw/local.h"
-#include "orw/private/blend.h"
-#include "orw/private/solver.h"
+#include "model/blend.h"
+#include "model/labels.h"
+#include "store/imported.h"
 
 static const char usage[] =
     "usage: orw export-weights MODEL.h5 OUT.safetensors [--adapters | --peft | --merge] [--config CONFIG.json] [--base "

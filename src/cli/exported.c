@@ -4,9 +4,9 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "orw/private/redact.h"
-#include "orw/store.h"
-#include "orw/textfile.h"
+#include "base/redact.h"
+#include "base/textfile.h"
+#include "store/store.h"
 #include "table.h"
 
 bool orw_cli_is_folder(const char *path) {

@@ -4,7 +4,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "orw/pretrained.h"
+#include "store/pretrained.h"
 
 bool orw_is_folder(const char *path) {
     struct stat about;

@@ -3,7 +3,7 @@
 #ifndef ORW_CLI_FOLDER_H
 #define ORW_CLI_FOLDER_H
 
-#include "orw/base.h"
+#include "base/base.h"
 
 typedef struct orw_folder_part {
     char weights[ORW_OUTPUT], config[ORW_OUTPUT];

@@ -1,15 +1,15 @@
 /* grid.c - `orw grid`: a contact sheet of samples or of a data set's images. */
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "images.h"
-#include "orw/local.h"
-#include "orw/private/dataset.h"
-#include "orw/private/space.h"
+#include "space/space.h"
+#include "table/tabular.h"
 
 static const char usage[] =
     "usage: orw grid FILE|NAME OUT.png [--count N] [--columns C] [--scale S] [--first I] [--set KEY=VALUE]...\n"

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 
 #include "images.h"
-#include "orw/private/dataset.h"
+#include "table/tabular.h"
 
 /* ---------------------------------------------------------------- in -------------------------------------------- */
 

@@ -2,8 +2,8 @@
 #ifndef ORW_CLI_IMAGES_H
 #define ORW_CLI_IMAGES_H
 
-#include "orw/data.h"
-#include "orw/store.h"
+#include "data/data.h"
+#include "store/store.h"
 
 #include "cli.h"
 

@@ -1,5 +1,5 @@
 /* import.c - `orw import`: a PyTorch checkpoint (safetensors) or a folder of them becomes a model file of the suite. */
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -7,10 +7,10 @@
 #include "cli.h"
 #include "diffusers.h"
 #include "folder.h"
-#include "orw/imported.h"
 #include "pipeline.h"
 #include "prompts.h"
 #include "stability.h"
+#include "store/imported.h"
 
 static const char usage[] =
     "usage: orw import SOURCE OUT.h5 [--config CONFIG.json] [--base BASE.h5] [--height H] [--width W] [--shift S]\n"
@@ -30,7 +30,7 @@ static const char usage[] =
     "\n"
     "The network is built from the file's metadata: model = torchcfm.UNetModelWrapper, in_channels, height, width,\n"
     "num_channels, num_res_blocks, num_heads or num_head_channels, with several heads use_new_attention_order,\n"
-    "and whatever else differs from TorchCFM's defaults (all keys: orw/model.h). Tensors have\n"
+    "and whatever else differs from TorchCFM's defaults (all keys: model/model.h). Tensors have\n"
     "their state_dict names. Which weights these are, the last ones or their moving average (EMA), is\n"
     "decided where the file is made: TorchCFM's .pt holds both, net_model and ema_model, and samples come from the "
     "second.\n"

@@ -1,5 +1,5 @@
 /* import_prompts.c - `orw import-prompts`: prompts in words, or embeddings that another program made, as a table. */
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <inttypes.h>
 #include <jansson.h>

@@ -11,7 +11,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "orw/pretrained.h"
+#include "store/pretrained.h"
 
 enum { PATH = ORW_OUTPUT + 512 };
 static const char MARK[] = "made-by-orw-import"; /* only a folder with this file is ever replaced */

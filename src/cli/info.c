@@ -1,13 +1,13 @@
 /* info.c - `orw info`: what a file is and holds, or what this build is and runs on. */
-#include "orw/data.h"
-#include "orw/local.h"
-#include "orw/method.h"
-#include "orw/metrics.h"
-#include "orw/private/allocation.h"
-#include "orw/reward.h"
-#include "orw/scene.h"
-#include "orw/store.h"
-#include "orw/version.h"
+#include "base/local.h"
+#include "base/version.h"
+#include "data/data.h"
+#include "method/method.h"
+#include "metric/metrics.h"
+#include "parallel/allocation.h"
+#include "reward/reward.h"
+#include "scenes/scenes.h"
+#include "store/store.h"
 
 #include <errno.h>
 #include <inttypes.h>

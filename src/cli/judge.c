@@ -1,5 +1,5 @@
 /* judge.c - `orw judge`: the variety and the classes of images, by an encoder that the suite did not train. */
-#include "orw/judge.h"
+#include "metric/judge.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "cli.h"
-#include "orw/local.h"
-#include "orw/private/allocation.h"
+#include "parallel/allocation.h"
 
 typedef enum group { COMMON, EXPERIMENTS, SAMPLES, MODELS, INSTALLATION, GROUPS } group;
 static const char *const headings[GROUPS] = {

@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "cli.h"
-#include "orw/fit.h"
+#include "fit/fit.h"
 
 static void print_summary(const char *name, const orw_model *model) {
     printf("%s: %s, %d tensors, %zu parameters, digest %s\n", name, orw_network_kind(model->network),

@@ -2,7 +2,7 @@
 #ifndef ORW_CLI_PIPELINE_H
 #define ORW_CLI_PIPELINE_H
 
-#include "orw/pipeline.h"
+#include "store/pipeline.h"
 
 orw_status orw_cli_pipeline_import(const char *folder, const char *prefix, const char *out);
 orw_status orw_cli_pipeline_info(const char *folder);

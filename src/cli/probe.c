@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "judged.h"
-#include "orw/judge.h"
+#include "metric/judge.h"
 
 static const char usage[] =
     "usage: orw probe DATASET PROBE.json [--count N] [--size N] [--judge MODEL] [--penalty P]\n"

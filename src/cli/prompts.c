@@ -4,8 +4,8 @@
 #include <jansson.h>
 #include <string.h>
 
-#include "orw/store.h"
-#include "orw/tokenizer.h"
+#include "encoder/tokenizer.h"
+#include "store/store.h"
 
 orw_status orw_cli_words_unused(const orw_cli_words *words) {
     const char *given = words->folder ? "--text" : words->without_t5 ? "--no-t5" : "--t5-tokens";

@@ -3,7 +3,7 @@
 #ifndef ORW_CLI_PROMPTS_H
 #define ORW_CLI_PROMPTS_H
 
-#include "orw/prompts.h"
+#include "encoder/prompts.h"
 
 #include "cli.h"
 

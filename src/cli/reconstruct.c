@@ -2,10 +2,10 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/local.h"
 #include "images.h"
-#include "orw/latent.h"
-#include "orw/local.h"
-#include "orw/place.h"
+#include "model/latent.h"
+#include "store/place.h"
 
 static const char usage[] =
     "usage: orw reconstruct MODEL IMAGES OUT [--count N]\n"

@@ -1,7 +1,7 @@
 /* reward.c - `orw reward`: what a loop will meet in a reward, before hours are spent on it. */
 #include "scoring.h"
 
-#include "orw/metric.h"
+#include "metric/metric.h"
 
 #include <float.h>
 #include <limits.h>

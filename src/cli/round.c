@@ -1,11 +1,11 @@
 /* round.c - `orw round`: a model file of half the size, its numbers rounded to bfloat16. */
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "cli.h"
-#include "orw/latent.h"
+#include "model/latent.h"
 
 static const char usage[] =
     "usage: orw round MODEL.h5 OUT.h5\n"

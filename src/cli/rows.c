@@ -6,9 +6,9 @@
 #include <string.h>
 #include <strings.h>
 
-#include "orw/local.h"
-#include "orw/private/columns.h"
-#include "orw/private/dataset.h"
+#include "base/local.h"
+#include "table/columns.h"
+#include "table/tabular.h"
 
 static bool is_array(const char *to) {
     return orw_sheet_takes(to) && strcasecmp(strrchr(to, '.'), ".npy") == 0;

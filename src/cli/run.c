@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/home.h"
-#include "orw/program.h"
+#include "base/home.h"
+#include "program/program.h"
 
 static const char usage[] =
     "usage: orw run CONFIG [OPTION...]\n\n"

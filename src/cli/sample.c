@@ -1,20 +1,20 @@
 /* sample.c - `orw sample`: draws from a saved flow model. */
-#include "orw/fit.h"
-#include "orw/flow.h"
-#include "orw/latent.h"
-#include "orw/local.h"
-#include "orw/scene.h"
+#include "base/local.h"
+#include "fit/fit.h"
+#include "flow/flow.h"
+#include "model/latent.h"
+#include "scenes/scenes.h"
 
 #include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "flow/model_solver.h"
 #include "images.h"
-#include "orw/private/solver.h"
-#include "orw/private/space.h"
-#include "orw/private/torch.h"
+#include "model/torch.h"
 #include "prompts.h"
+#include "space/space.h"
 
 static const char usage[] =
     "usage: orw sample MODEL.h5 OUT [--count N] [--seed S] [--solver NAME] [--steps N] [--tolerance X]\n"

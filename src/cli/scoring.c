@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "images.h"
-#include "orw/private/columns.h"
+#include "table/columns.h"
 
 /* ---------------------------------------------------------------- models ---------------------------------------- */
 

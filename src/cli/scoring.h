@@ -2,10 +2,11 @@
 #ifndef ORW_CLI_SCORING_H
 #define ORW_CLI_SCORING_H
 
-#include "orw/private/space.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
+#include "space/space.h"
 
 #include "cli.h"
+#include "scenes/networks.h"
 
 /* The options that these commands share, but for the expression; --model's texts are ROLE=FILE. */
 typedef struct orw_cli_scored {

@@ -8,7 +8,7 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "orw/home.h"
+#include "base/home.h"
 
 /* The scripts start the drivers that lie beside this program, whatever PATH has. */
 static orw_status export_own_folder(void) {

@@ -3,7 +3,7 @@
 #ifndef ORW_CLI_STABILITY_H
 #define ORW_CLI_STABILITY_H
 
-#include "orw/store.h"
+#include "store/store.h"
 
 /* The network that the shapes of the file's tensors mean, once they have diffusers' names: in all models of the family
  * heads are 64 wide, images 1024 pixels, the shift is 3. */

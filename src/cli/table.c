@@ -4,7 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/store.h"
+#include "store/store.h"
 
 orw_status orw_cli_table_name(const char *path, const char *what, const char *name) {
     for (const char *c = name; *c; c++)

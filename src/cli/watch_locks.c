@@ -7,7 +7,7 @@
 #include <sys/file.h>
 #include <unistd.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "watch.h"
 
 typedef enum lock_state { ABSENT, UNKNOWN, FREE, HELD } lock_state;

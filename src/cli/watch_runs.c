@@ -5,7 +5,7 @@
 #include <string.h>
 #include <time.h>
 
-#include "orw/store.h"
+#include "store/store.h"
 #include "watch.h"
 
 enum { DEPTH = 6, LATELY = 20 };

@@ -1,6 +1,6 @@
 /* cifar10.c - CIFAR-10 in its binary version (Krizhevsky 2009): where it is looked for, and how records become images.
  * A file is nothing but records of one label byte and three planes of 32 x 32 bytes: red, green, blue. */
-#include "orw/data.h"
+#include "data.h"
 
 #include <errno.h>
 #include <stdlib.h>
@@ -195,5 +195,7 @@ static orw_status open_part(const char *name, const char *rest, const orw_datase
     return orw_dataset_part(rest, &train) ? orw_cifar10_load(NULL, train, dataset) : orw_cifar10_read(rest, dataset);
 }
 
-const orw_dataset_kind orw_dataset_cifar10 = {"cifar10", "cifar10:train, cifar10:test, cifar10:FILE", open_part,
-                                              orw_cifar10_load};
+const orw_dataset_kind orw_dataset_cifar10 = {.name = "cifar10",
+                                              .usage = "cifar10:train, cifar10:test, cifar10:FILE",
+                                              .open = open_part,
+                                              .load = orw_cifar10_load};

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/data.h"
-#include "orw/textfile.h"
+#include "base/textfile.h"
+#include "data.h"
 
 orw_status orw_classes_tell(int count, const char *const *names, orw_dictionary *about) {
     enum { LONGEST = 60000 };

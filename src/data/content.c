@@ -3,9 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/columns.h"
-#include "orw/textfile.h"
+#include "base/local.h"
+#include "base/textfile.h"
 #include "sets.h"
 
 static size_t pixels_of(const orw_dataset *d) {
@@ -35,7 +34,8 @@ static orw_status write_content(const orw_dataset *d, FILE *out) {
     fprintf(out, "images %d height %d width %d channels %d classes %d\n", d->count, d->height, d->width, d->channels,
             d->classes);
     ORW_CALL(write_digest(out, "pixels", content_of(d), count * bytes_of(d)));
-    if (orw_tabular_of(d)) fprintf(out, "columns %s\n", orw_tabular_of(d)->columns->text);
+    const orw_tabular *table = orw_tabular_of(d);
+    if (table) fprintf(out, "columns %s\n", table->methods->text(table->columns));
     if (d->labels) ORW_CALL(write_digest(out, "labels", d->labels, count));
     for (int c = 0; d->nouns && c < d->classes; c++) fprintf(out, "class %s\n", d->nouns[c]);
     for (int i = 0; d->captions && i < d->count; i++) fprintf(out, "caption %s\n", d->captions[i]);
@@ -68,22 +68,8 @@ orw_status orw_dataset_seal(orw_dataset *dataset) {
     return status;
 }
 
-/* The order of the columns is that in which a reward gets them. */
-static void tell_table(const orw_tabular *table) {
-    enum { SHOWN = 24 };
-    const orw_columns *columns = table->columns;
-    char names[SHOWN * (ORW_COLUMN_NAME + 16)] = "";
-    for (int c = 0; c < columns->count && c < SHOWN; c++)
-        orw_append(names, sizeof names, "%s%s%s", c ? ", " : "", columns->names[c],
-                   columns->scale[c] == 0 ? " (constant)" : "");
-    orw_log("data: %s: %d rows of %d columns: %s%s; %ssha256 %.16s..", table->set.name, table->set.count,
-            columns->count, names, columns->count > SHOWN ? ", .." : "",
-            table->set.labels ? ORW_FORMAT("%d classes, ", table->set.classes) : "", table->set.digest);
-    orw_columns_log_types(columns);
-}
-
 void orw_dataset_tell(const orw_dataset *dataset) {
-    if (orw_tabular_of(dataset)) return tell_table(orw_tabular_of(dataset));
+    if (orw_tabular_of(dataset)) return orw_tabular_of(dataset)->methods->log(orw_tabular_of(dataset));
     const size_t all = (size_t)dataset->count * pixels_of(dataset);
     uint64_t sum = 0;
     char classes[64] = "no labels";
@@ -228,7 +214,10 @@ static orw_status copy_image(const orw_dataset *from, int i, orw_dataset *datase
 static orw_status allocate(const orw_dataset *from, int count, orw_dataset *d) {
     const size_t n = (size_t)count, conditions = n * (size_t)from->condition_width * sizeof *d->conditions;
     orw_tabular *table = orw_tabular_of(from) ? (orw_tabular *)d : NULL;
-    if (table) ORW_CALL(orw_columns_parse(orw_tabular_of(from)->columns->text, &table->columns));
+    if (table) {
+        table->methods = orw_tabular_of(from)->methods;
+        ORW_CALL(table->methods->parse(table->methods->text(orw_tabular_of(from)->columns), &table->columns));
+    }
     bool good =
         table ? (table->rows = malloc(n * bytes_of(from))) != NULL : (d->pixels = malloc(n * bytes_of(from))) != NULL;
     if (from->labels) good = (d->labels = malloc(n)) && good;

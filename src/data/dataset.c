@@ -1,11 +1,9 @@
 /* dataset.c - data sets in memory, and how a pixel becomes a number and back. */
-#include "orw/tabular.h"
-
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/dataset.h"
+#include "dataset.h"
 
 orw_dataset *orw_dataset_allocate(void) {
     orw_tabular *table = calloc(1, sizeof *table);
@@ -20,7 +18,7 @@ const orw_tabular *orw_tabular_of(const orw_dataset *dataset) {
 void orw_dataset_destroy(orw_dataset **dataset) {
     if (!dataset || !*dataset) return;
     if (orw_tabular_of(*dataset)) {
-        orw_columns_destroy(&((orw_tabular *)*dataset)->columns);
+        orw_tabular_of(*dataset)->methods->destroy(&((orw_tabular *)*dataset)->columns);
         free(((orw_tabular *)*dataset)->rows);
     }
     free((*dataset)->pixels);
@@ -51,14 +49,14 @@ void orw_dataset_image(const orw_dataset *dataset, int i, bool flip, float *x) {
 
 size_t orw_dataset_vector_size(const orw_dataset *dataset) {
     const orw_tabular *table = orw_tabular_of(dataset);
-    return table ? (size_t)table->columns->varying
+    return table ? (size_t)table->methods->varying(table->columns)
                  : (size_t)dataset->height * (size_t)dataset->width * (size_t)dataset->channels;
 }
 
 void orw_dataset_vector(const orw_dataset *dataset, int i, float *x) {
     const orw_tabular *table = orw_tabular_of(dataset);
     if (table)
-        orw_columns_standardise(table->columns, 1, table->rows + (size_t)i * (size_t)dataset->channels, x);
+        table->methods->standardise(table->columns, 1, table->rows + (size_t)i * (size_t)dataset->channels, x);
     else
         orw_dataset_image(dataset, i, false, x);
 }

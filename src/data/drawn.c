@@ -27,4 +27,5 @@ static orw_status open_part(const char *name, const char *rest, const orw_datase
     return orw_error(ORW_ERR_INPUT, "%s: found no such part, expected drawn:train or drawn:test", name);
 }
 
-const orw_dataset_kind orw_dataset_drawn = {"drawn", "drawn:train, drawn:test", open_part, load};
+const orw_dataset_kind orw_dataset_drawn = {
+    .name = "drawn", .usage = "drawn:train, drawn:test", .open = open_part, .load = load};

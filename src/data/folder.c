@@ -164,4 +164,4 @@ static orw_status open_folder(const char *name, const char *rest, const orw_data
     return status;
 }
 
-const orw_dataset_kind orw_dataset_folder = {"folder", "folder:DIR", open_folder, NULL};
+const orw_dataset_kind orw_dataset_folder = {.name = "folder", .usage = "folder:DIR", .open = open_folder};

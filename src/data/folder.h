@@ -2,7 +2,7 @@
 #ifndef ORW_DATA_FOLDER_H
 #define ORW_DATA_FOLDER_H
 
-#include "orw/textfile.h"
+#include "base/textfile.h"
 #include "sets.h"
 
 /* Paths within the folder, "cat.png" or "cats/1.png", in the order of their bytes. */

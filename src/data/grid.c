@@ -1,5 +1,5 @@
 /* grid.c - many small images on one sheet. */
-#include "orw/data.h"
+#include "data.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -309,7 +309,7 @@ static orw_status open_file(const char *name, const char *rest, const orw_datase
     return status;
 }
 
-const orw_dataset_kind orw_dataset_hdf5 = {"hdf5", "hdf5:FILE:/SET[,/LABELS]", open_file, NULL};
+const orw_dataset_kind orw_dataset_hdf5 = {.name = "hdf5", .usage = "hdf5:FILE:/SET[,/LABELS]", .open = open_file};
 
 orw_status orw_hdf5_matrix(const char *path, const char *inside, orw_matrix *matrix) {
     array a = {.path = path, .name = inside, .table = true};

@@ -194,4 +194,4 @@ static orw_status open_pair(const char *name, const char *rest, const orw_datase
     return orw_dataset_open_pair(name, rest, orw_idx_load, dataset);
 }
 
-const orw_dataset_kind orw_dataset_idx = {"idx", "idx:IMAGES[,LABELS]", open_pair, NULL};
+const orw_dataset_kind orw_dataset_idx = {.name = "idx", .usage = "idx:IMAGES[,LABELS]", .open = open_pair};

@@ -3,26 +3,11 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "orw/scene.h"
 #include "sets.h"
 
-enum { TEST_SPRITES = 2000, HELD_OUT = 10 };
+enum { HELD_OUT = 10 };
 
 const orw_option orw_images_options[] = {ORW_IMAGES_KEYS("auto"), {.key = NULL}};
-
-/* Pictures of another seed are other pictures of the same objects: the test part. */
-static orw_status load_sprites(const orw_config *config, orw_images *images) {
-    orw_sprites *sprites = NULL;
-    orw_scene_options options = orw_sprite_defaults();
-    if (orw_config_has(config, "sprites.count")) orw_sprite_configure(config, &options);
-    ORW_CALL(orw_sprites_load(NULL, &sprites));
-    orw_status status = orw_scenes_dataset(sprites, &options, &images->train, NULL);
-    options.seed++;
-    if (options.count > TEST_SPRITES) options.count = TEST_SPRITES;
-    if (status == ORW_OK) status = orw_scenes_dataset(sprites, &options, &images->test, NULL);
-    orw_sprites_destroy(&sprites);
-    return status;
-}
 
 static orw_status split(orw_images *images) {
     orw_dataset *all = images->train;
@@ -71,7 +56,7 @@ static orw_status refuse_unused(const orw_config *config, const char *set, bool 
         return orw_error(ORW_ERR_INPUT, "data.directory: found %s, %s; expected data.set = mnist, fashion or cifar10",
                          orw_config_text(config, "data.directory"),
                          automatic ? "where no CIFAR-10 lies" : "but data.set names images that lie elsewhere");
-    for (const orw_option *option = orw_sprite_options; option->key && strcmp(set, "sprites") != 0; option++)
+    for (const orw_option *option = orw_dataset_sprites.keys; option->key && strcmp(set, "sprites") != 0; option++)
         if (orw_config_is_set(config, option->key))
             return orw_error(ORW_ERR_INPUT, "%s: found %s, but the images are of %s; expected data.set = sprites",
                              option->key, orw_config_raw(config, option->key), set);
@@ -91,7 +76,7 @@ static orw_status load(const orw_config *config, orw_images *images) {
     }
     ORW_CALL(refuse_unused(config, set, automatic));
     if (strcmp(set, "sprites") != 0) return load_named(config, set, &options, images);
-    ORW_CALL(load_sprites(config, images));
+    ORW_CALL(orw_dataset_sprites.generate(config, images));
     ORW_CALL(orw_dataset_reshape(&options, images->train));
     if (!*orw_config_text(config, "data.test")) return orw_dataset_reshape(&options, images->test);
     orw_dataset_destroy(&images->test);

@@ -171,5 +171,7 @@ static orw_status open_part(const char *name, const char *rest, const orw_datase
                      (other ? &orw_dataset_fashion : &orw_dataset_mnist)->usage);
 }
 
-const orw_dataset_kind orw_dataset_mnist = {"mnist", "mnist:train, mnist:test", open_part, orw_mnist_load};
-const orw_dataset_kind orw_dataset_fashion = {"fashion", "fashion:train, fashion:test", open_part, load_fashion};
+const orw_dataset_kind orw_dataset_mnist = {
+    .name = "mnist", .usage = "mnist:train, mnist:test", .open = open_part, .load = orw_mnist_load};
+const orw_dataset_kind orw_dataset_fashion = {
+    .name = "fashion", .usage = "fashion:train, fashion:test", .open = open_part, .load = load_fashion};

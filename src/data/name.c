@@ -2,7 +2,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/home.h"
+#include "base/home.h"
 #include "sets.h"
 
 bool orw_dataset_is(const char *name, const char *kind, const char **rest) {

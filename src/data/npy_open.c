@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "npy.h"
-#include "orw/local.h"
 #include "zip.h"
 
 enum { no_array = -1, most_listed = 64, LIST = 400 };
@@ -124,7 +124,7 @@ static orw_status open_arrays(const char *name, const char *rest, const orw_data
     return orw_dataset_open_pair(name, rest, load, dataset);
 }
 
-const orw_dataset_kind orw_dataset_npy = {"npy", "npy:IMAGES[,LABELS]", open_arrays, NULL};
+const orw_dataset_kind orw_dataset_npy = {.name = "npy", .usage = "npy:IMAGES[,LABELS]", .open = open_arrays};
 
 /* ---------------------------------------------------------------- tables ---------------------------------------- */
 

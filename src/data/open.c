@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/home.h"
+#include "base/home.h"
 #include "sets.h"
 
 #define ENTRY(name) &orw_dataset_##name,

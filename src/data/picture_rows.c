@@ -2,8 +2,8 @@
  * scan of a page does not: its rows are made narrow as they come, which is the first half of resizing it. */
 #include <stdlib.h>
 
-#include "orw/resize.h"
 #include "picture.h"
+#include "resize.h"
 
 enum { STRIP = 64, MOST_PIXELS = 1 << 28 };
 static const size_t page_bytes = (size_t)192 << 20; /* beside what is believed: A4 at 600 dpi, 45 megapixels */

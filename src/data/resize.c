@@ -2,7 +2,7 @@
  * after an idea of Heckbert's): a triangle, as wide as a pixel of the result where that is the coarser one, along rows
  * and then along columns, in integers: the same bits on any machine. Its BICUBIC, which encoders ask for, reaches twice
  * as far. */
-#include "orw/resize.h"
+#include "resize.h"
 
 #include <math.h>
 #include <stdlib.h>

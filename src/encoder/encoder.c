@@ -1,7 +1,7 @@
 /* encoder.c - an encoder from outside: opened once, asked by many. */
-#include "orw/encoder.h"
-#include "orw/private/pool.h"
-#include "orw/private/shareable.h"
+#include "encoder.h"
+#include "parallel/pool.h"
+#include "shareable.h"
 
 #include <errno.h>
 #include <inttypes.h>
@@ -9,7 +9,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/named.h"
+#include "base/named.h"
 #include "tower.h"
 
 enum { IMAGES, TEXTS, TOWERS, LONGEST_SIDE = 1 << 16 };

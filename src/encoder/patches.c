@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/data.h"
+#include "data/data.h"
 #include "tower.h"
 
 static orw_resize_axis middle_of(int from, int to, int count) {

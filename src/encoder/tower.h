@@ -2,10 +2,10 @@
 #ifndef ORW_ENCODER_TOWER_H
 #define ORW_ENCODER_TOWER_H
 
-#include "orw/encoder.h"
-#include "orw/frozen.h"
-#include "orw/pretrained.h"
-#include "orw/resize.h"
+#include "data/resize.h"
+#include "encoder.h"
+#include "store/pretrained.h"
+#include "tensor/frozen.h"
 
 enum { ORW_TOWER_LAYERS = 128, ORW_TOWER_SIDE = 4096, ORW_TOWER_ROOT = 80, ORW_TOWER_LARGEST_TOKEN = -1 };
 

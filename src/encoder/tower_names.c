@@ -1,7 +1,7 @@
 /* tower_names.c - where in a file a tower stands. */
 #include <string.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "tower.h"
 
 /* The length of what stands before `end` in a name; -1: it ends otherwise. */

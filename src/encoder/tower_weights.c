@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/pages.h"
+#include "base/pages.h"
 
 #include "tower.h"
 

@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
+#include "fit.h"
 #include "latents.h"
-#include "orw/fit.h"
-#include "orw/local.h"
-#include "orw/sections.h"
+#include "sections.h"
 
 #define SECTION "autoencoder"
 #define STAGE   ORW_STAGE_LATER ORW_STAGE_AUTOENCODER "|" ORW_STAGE_BASE

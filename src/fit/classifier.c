@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/fit.h"
-#include "orw/reward.h"
+#include "fit.h"
+#include "reward/reward.h"
 
 typedef struct classification {
     const orw_place *place;

@@ -1,5 +1,5 @@
 /* cost.c - steps timed on the spot, and what training costs by them. */
-#include "orw/private/cost.h"
+#include "cost.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -7,9 +7,9 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "base/local.h"
+#include "encoder/shareable.h"
 #include "muon.h"
-#include "orw/local.h"
-#include "orw/private/shareable.h"
 
 /* Not the wall's: a login node has other work. */
 double orw_cpu_seconds(void) {

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/shared_weights.h"
+#include "base/local.h"
+#include "model/shared_weights.h"
 #include "pretraining.h"
 
 /* Of a teacher without conditions the student would learn to ignore its own. */

@@ -2,8 +2,8 @@
 #ifndef ORW_FIT_ENGINE_H
 #define ORW_FIT_ENGINE_H
 
-#include "orw/fit.h"
-#include "orw/private/partition.h"
+#include "fit.h"
+#include "parallel/partition.h"
 
 /* orw_engine_gradient, but only this rank's slice of *gradient is valid, and the report only behind the last slice. The
  * memory is the engine's, until its next gradient. orw_engine_asked is not updated. Collective. */

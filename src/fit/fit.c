@@ -3,12 +3,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "cost.h"
 #include "initial_model.h"
-#include "orw/private/blend.h"
-#include "orw/private/cost.h"
-#include "orw/private/schedule.h"
-#include "orw/private/trainer.h"
+#include "model/blend.h"
+#include "parallel/schedule.h"
 #include "size.h"
+#include "trainer.h"
 
 /* The values are written for record(). */
 #define METRICS(_)                                                                                                     \

@@ -1,8 +1,8 @@
 /* flow_matching.c - the loss of conditional flow matching on one shard (Lipman et al. 2023), x0 and x1 independent or
  * paired by minibatch optimal transport (Tong et al. 2024), t uniform or logit-normal (Esser et al. 2024). */
 #include "flow_matching.h"
-#include "orw/diffusion.h"
-#include "orw/local.h"
+#include "base/local.h"
+#include "model/diffusion.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #ifndef ORW_FIT_FLOW_MATCHING_H
 #define ORW_FIT_FLOW_MATCHING_H
 
-#include "orw/fit.h"
+#include "fit.h"
 #include "teacher.h"
 
 /* How noise and data are paired and how t is drawn: pretrain.coupling, pretrain.time, .time_mean, .time_scale. */

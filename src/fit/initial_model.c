@@ -3,13 +3,13 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/context.h"
+#include "base/named.h"
 #include "initial_model.h"
-#include "orw/latent.h"
-#include "orw/named.h"
-#include "orw/pipeline.h"
-#include "orw/private/context.h"
-#include "orw/private/prompted.h"
-#include "orw/private/torch.h"
+#include "model/latent.h"
+#include "model/torch.h"
+#include "prompted.h"
+#include "store/pipeline.h"
 
 bool orw_model_is_given(const orw_config *config, const char *key) {
     const char *name = orw_config_has(config, key) ? orw_config_text(config, key) : "";

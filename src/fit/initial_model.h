@@ -2,7 +2,7 @@
 #ifndef ORW_FIT_INITIAL_MODEL_H
 #define ORW_FIT_INITIAL_MODEL_H
 
-#include "orw/fit.h"
+#include "fit.h"
 
 /* What fit->init names becomes the place's model.h5, under an identity of its own that carries the model's digest. One
  * that comes with the source must have been trained on these data (data.train of the provenance), where CIFAR-10 and

@@ -1,6 +1,6 @@
 /* labels.c - the accuracy of networks that name an image's class. */
 
-#include "orw/fit.h"
+#include "fit.h"
 
 #include <stdlib.h>
 #include <string.h>

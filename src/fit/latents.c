@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 enum { PIECE = 64 }; /* images that are encoded at once */
 

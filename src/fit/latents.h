@@ -2,7 +2,7 @@
 #ifndef ORW_FIT_LATENTS_H
 #define ORW_FIT_LATENTS_H
 
-#include "orw/private/space.h"
+#include "space/space.h"
 
 typedef struct orw_latents {
     orw_decoder autoencoder; /* network NULL: none; values NULL: it is not trained yet */

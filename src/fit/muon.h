@@ -3,8 +3,8 @@
 #ifndef ORW_FIT_MUON_H
 #define ORW_FIT_MUON_H
 
-#include "orw/fit.h"
-#include "orw/private/partition.h"
+#include "fit.h"
+#include "parallel/partition.h"
 
 /* out[rows, columns] has the singular vectors of x, and singular values of 0.68 to 1.21 in place of all that are above
  * a 400th of their 4-norm. Zero stays zero. room: 4 n^2 floats, n the smaller side. */

@@ -2,7 +2,7 @@
 #ifndef ORW_FIT_OPTIMISER_H
 #define ORW_FIT_OPTIMISER_H
 
-#include "orw/fit.h"
+#include "fit.h"
 
 /* A running sum of squares, zero at first. It has several lanes, since each addition waits for the one before. A vector
  * may be added in parts that begin at multiples of ORW_NORM_LANES, with the same bits. */

@@ -1,7 +1,7 @@
 /* options.c - the configuration keys of the training room. */
-#include "orw/sections.h"
+#include "sections.h"
 
-#include "orw/fit.h"
+#include "fit.h"
 
 const orw_option orw_train_options[] = {
     {"parallel.shards", ORW_INT, "shards", "8", 1, 65536, NULL,

@@ -1,7 +1,7 @@
 /* order.c - in which order a fit sees the items of a data set. */
 #include <stdlib.h>
 
-#include "orw/fit.h"
+#include "fit.h"
 
 orw_status orw_order_open(uint64_t seed, int count, int batch, orw_order *order) {
     *order = (orw_order){seed, count, batch, -1, malloc((size_t)count * sizeof(int))};

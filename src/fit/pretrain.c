@@ -6,11 +6,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
+#include "fit.h"
 #include "initial_model.h"
-#include "orw/fit.h"
-#include "orw/local.h"
-#include "orw/store.h"
 #include "pretraining.h"
+#include "store/store.h"
 
 /* Which batch the update learns from: a new one, unless a teacher's lesson is repeated. */
 static int64_t batch_of(const orw_pretraining *self) {

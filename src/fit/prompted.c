@@ -1,17 +1,17 @@
 /* prompted.c - a model that takes prompts, of one that takes none. */
-#include "orw/private/prompted.h"
+#include "prompted.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/home.h"
-#include "orw/labels.h"
-#include "orw/local.h"
-#include "orw/private/store.h"
-#include "orw/private/torch.h"
-#include "orw/textfile.h"
-#include "orw/tokenizer.h"
+#include "base/home.h"
+#include "base/local.h"
+#include "base/textfile.h"
+#include "encoder/tokenizer.h"
+#include "model/labels.h"
+#include "model/torch.h"
+#include "store/model_text.h"
 
 orw_status orw_prompted_tell(const orw_prompting *how, orw_dictionary *about) {
     const orw_prompt_list *list = how->list;

@@ -3,7 +3,7 @@
 
 #include <stdlib.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 enum { USUAL_SIDE = 64, LARGE_SIDE = 128 };
 enum { TRAINING_COPIES = 5 }; /* values, their average, the gradient and Adam's two moments */

@@ -2,7 +2,7 @@
 #ifndef ORW_FIT_SIZE_H
 #define ORW_FIT_SIZE_H
 
-#include "orw/fit.h"
+#include "fit.h"
 
 /* orw_network_create, and a check that there is memory for its values or, with `training`, to train it. Where other
  * images would help, the error or a warning names data.size. *network is the caller's, also after a failure. */

@@ -6,9 +6,9 @@
 #include <sys/stat.h>
 
 #include "initial_model.h"
-#include "orw/private/shared_weights.h"
-#include "orw/store.h"
+#include "model/shared_weights.h"
 #include "pretraining.h"
+#include "store/store.h"
 
 /* Guidance holds a sample's condition against none, which the model then has to have seen. */
 orw_status orw_pretraining_check_guidance(const orw_pretraining *self, double dropout) {

@@ -1,7 +1,7 @@
 /* teacher.c - distillation. A teacher's velocity is the mean of x1 - x0 at x_t, so as a target it lacks the noise of
  * x1 - x0. A large teacher's answer costs more than learning from it, so answers are kept and learnt again. */
 #include "teacher.h"
-#include "orw/diffusion.h"
+#include "model/diffusion.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #ifndef ORW_FIT_TEACHER_H
 #define ORW_FIT_TEACHER_H
 
-#include "orw/fit.h"
+#include "fit.h"
 
 /* A lesson is one global batch of points (t, x_t) with the teacher's velocity there. Lessons come in blocks of
  * pretrain.block, each learnt pretrain.passes times. Answers are only a cache: no checkpoint holds them. */

@@ -1,13 +1,13 @@
 /* trainer.c - an update whose step and optimiser state are divided among the ranks. */
-#include "orw/private/trainer.h"
+#include "trainer.h"
 
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "engine.h"
 #include "muon.h"
 #include "optimiser.h"
-#include "orw/local.h"
 
 /* Slices begin at multiples of ORW_NORM_LANES, as every parameter of a network does. */
 static orw_status divide(orw_trainer *self, const orw_comm *comm, int shards) {

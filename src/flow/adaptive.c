@@ -1,7 +1,7 @@
 /* adaptive.c - steps as long as a tolerance allows: GSL's Runge-Kutta-Fehlberg 4(5). The samples of a call are one
  * system in double, so that v is evaluated on the whole batch; the worst number of the worst sample sets the step for
  * all. */
-#include "orw/diffusion.h"
+#include "model/diffusion.h"
 #include "solver.h"
 
 #include <gsl/gsl_errno.h>

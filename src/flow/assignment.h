@@ -2,7 +2,7 @@
 #ifndef ORW_FLOW_ASSIGNMENT_H
 #define ORW_FLOW_ASSIGNMENT_H
 
-#include "orw/flow.h"
+#include "flow.h"
 
 /* Rows are padded with infinite costs to a multiple of this, so that no column beyond n is ever chosen. */
 enum { ORW_ASSIGNMENT_PAD = 64 };

@@ -2,7 +2,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/private/solver.h"
+#include "model_solver.h"
 
 /* With less time left, the change of v would be a rounding error divided by that time. */
 static const float least_left = 1e-4f;

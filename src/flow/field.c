@@ -1,6 +1,6 @@
 /* field.c - a velocity field, evaluated for a batch: by itself, or as the right-hand side of an ODE, with guidance. */
-#include "orw/diffusion.h"
-#include "orw/private/solver.h"
+#include "model/diffusion.h"
+#include "model_solver.h"
 #include "solver.h"
 
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* path.c - points of the linear path x_t = (1-t) x0 + t x1 with target u = x1 - x0 (Lipman et al. 2023; Liu et al.
  * 2023). */
-#include "orw/flow.h"
+#include "flow.h"
 
 #include <math.h>
 #include <stdio.h>

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/fold.h"
+#include "base/local.h"
+#include "model/fold.h"
 #include "solver.h"
 
 /* The same steps as orw_solve, to the last bit, each of them kept. */

@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/diffusion.h"
-#include "orw/local.h"
-#include "orw/pipeline.h"
-#include "orw/private/fold.h"
-#include "orw/private/solver.h"
+#include "base/local.h"
+#include "model/diffusion.h"
+#include "model/fold.h"
+#include "model_solver.h"
+#include "store/pipeline.h"
 
 const orw_option orw_solver_options[] = {
     {"solver.kind", ORW_CHOICE, "", "midpoint", 0, 0, "euler|midpoint|heun|ab2|ab3|adaptive|abm",

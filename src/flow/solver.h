@@ -2,7 +2,7 @@
 #ifndef ORW_FLOW_SOLVER_H
 #define ORW_FLOW_SOLVER_H
 
-#include "orw/flow.h"
+#include "flow.h"
 
 /* A field as the right-hand side of an ODE for a batch of samples that are at the same time. */
 typedef struct orw_flow {

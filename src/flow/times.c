@@ -1,7 +1,7 @@
 /* times.c - the times at which a solver's steps begin. */
 #include <math.h>
 
-#include "orw/private/solver.h"
+#include "model_solver.h"
 #include "solver.h"
 
 /* The flow of N(0, s^2) bends where (1 - t) / t = s. The mean colour of a photograph (s near 15) therefore needs short

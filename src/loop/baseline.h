@@ -3,7 +3,7 @@
 #define ORW_LOOP_BASELINE_H
 
 #include "finetune.h"
-#include "orw/private/terms.h"
+#include "method/terms.h"
 
 /* Borrows all three. */
 void orw_baseline_open(const orw_finetune_setup *setup, const orw_batch *batch, orw_tape *side, orw_baseline *baseline);

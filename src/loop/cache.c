@@ -7,8 +7,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/local.h"
 
 enum { ROWS = ORW_ROW_BROKEN - ORW_ROW_EVALUATIONS + 1 }; /* of the ledger, which drawing fills */
 

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "finetune.h"
-#include "orw/private/score_cache.h"
+#include "reward/score_cache.h"
 
 typedef struct scoring {
     const orw_sample_set *set;

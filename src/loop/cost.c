@@ -1,17 +1,17 @@
-/* cost.c - what a run and an evaluation cost, by their counts of each kind of step (orw/private/cost.h). */
-#include "orw/private/cost.h"
-#include "orw/private/blend.h"
-#include "orw/private/solver.h"
+/* cost.c - what a run and an evaluation cost, by their counts of each kind of step (fit/cost.h). */
+#include "fit/cost.h"
+#include "flow/model_solver.h"
+#include "model/blend.h"
 
 #include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/context.h"
+#include "base/local.h"
 #include "best.h"
-#include "orw/latent.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
+#include "model/latent.h"
 
 enum { MOST = 256 }; /* samples that a step is timed on */
 

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/local.h"
-#include "orw/private/space.h"
+#include "space/space.h"
 
 static orw_space space_of(const orw_finetune_setup *setup) {
     orw_space space = {.flow = setup->network};

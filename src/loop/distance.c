@@ -3,9 +3,9 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/diffusion.h"
-#include "orw/local.h"
+#include "model/diffusion.h"
 
 typedef struct measuring {
     const orw_sample_set *set;

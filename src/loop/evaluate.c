@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/context.h"
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/latent.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/private/score_cache.h"
+#include "model/latent.h"
+#include "reward/score_cache.h"
 
 /* The columns of every experiment; the values are written for orw_evaluate. */
 #define EVALUATION(_)                                                                                                  \

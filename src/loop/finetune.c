@@ -3,12 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/context.h"
+#include "base/local.h"
 #include "best.h"
 #include "limit.h"
-#include "orw/diffusion.h"
-#include "orw/local.h"
-#include "orw/private/blend.h"
-#include "orw/private/context.h"
+#include "model/blend.h"
+#include "model/diffusion.h"
 #include "propose.h"
 
 /* At fresh t and x0 each. */

@@ -2,9 +2,9 @@
 #ifndef ORW_LOOP_FINETUNE_H
 #define ORW_LOOP_FINETUNE_H
 
-#include "orw/private/search.h"
-#include "orw/private/trainer.h"
+#include "fit/trainer.h"
 #include "samples.h"
+#include "search/search.h"
 
 /* ---- what the loop and the evaluation share ---- */
 

@@ -5,8 +5,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "orw/local.h"
-#include "orw/private/call_limit.h"
+#include "base/local.h"
+#include "call_limit.h"
 #include "target.h"
 
 enum { TRIAL = 4 }; /* samples on which a process may try the reward when it starts */

@@ -5,8 +5,8 @@
 #include <math.h>
 
 #include "finetune.h"
-#include "orw/private/ranks.h"
-#include "orw/private/schedule.h"
+#include "parallel/schedule.h"
+#include "ranks.h"
 
 enum {
     NUMBERS = 1 << 15, /* of a piece: 8 images of 32 x 32 x 3, enough for the kernels' full speed */

@@ -3,7 +3,7 @@
 #ifndef ORW_LOOP_PACE_H
 #define ORW_LOOP_PACE_H
 
-#include "orw/place.h"
+#include "store/place.h"
 
 typedef struct orw_pace {
     const orw_comm *comm;

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/local.h"
 
 #define FOLDER "partial"
 

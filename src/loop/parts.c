@@ -3,8 +3,8 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/local.h"
 
 /* Which parts have columns: [first, last), of which those from rewards->trained on are watched and have two. */
 typedef struct range {

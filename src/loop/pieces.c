@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/local.h"
-#include "orw/private/allocation.h"
+#include "parallel/allocation.h"
 
 /* The scoring of a batch by those of its rewards that take pieces of one size. */
 typedef struct scoring {

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/latent.h"
-#include "orw/local.h"
+#include "base/local.h"
+#include "model/latent.h"
 
 orw_status orw_proposals_open(orw_finetune_state *state) {
     const orw_finetune_setup *setup = state->setup;

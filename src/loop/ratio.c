@@ -11,8 +11,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "finetune.h"
-#include "orw/local.h"
 
 typedef struct estimate {
     const orw_sample_set *set;

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "finetune.h"
-#include "orw/latent.h"
+#include "model/latent.h"
 
 static orw_status repeat_conditions(orw_sample_set *set) {
     const orw_conditions *each = &set->setup->conditions;

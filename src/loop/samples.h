@@ -2,9 +2,9 @@
 #ifndef ORW_LOOP_SAMPLES_H
 #define ORW_LOOP_SAMPLES_H
 
-#include "orw/loop.h"
-#include "orw/private/pool.h"
+#include "loop.h"
 #include "pace.h"
+#include "parallel/pool.h"
 
 /* Rows of the ledger, a number per sample each. Behind a row of orw_task's `done` stands that of its results. Behind
  * the last come a row of `done` for each part of the reward, and the scores. */

@@ -6,9 +6,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/context.h"
 #include "finetune.h"
-#include "orw/private/context.h"
-#include "orw/private/score_cache.h"
+#include "reward/score_cache.h"
 
 /* The part that makes a sample's reward what it is. */
 static const char *blamed(const orw_rewards *rewards, const orw_batch *batch, int i) {

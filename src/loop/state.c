@@ -8,9 +8,9 @@
 #include "baseline.h"
 #include "best.h"
 #include "minibatch.h"
-#include "orw/private/ranks.h"
-#include "orw/private/schedule.h"
+#include "parallel/schedule.h"
 #include "propose.h"
+#include "ranks.h"
 #include "tables.h"
 #include "target.h"
 

@@ -10,7 +10,7 @@
 #include <stdlib.h>
 #include <sys/param.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 static double best_of(const orw_finetune_state *state) {
     return orw_number_of(state->setup->place->config, "weight.best_of");

@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "adapt.h"
+#include "base/local.h"
 #include "baseline.h"
 #include "minibatch.h"
-#include "orw/local.h"
 #include "target.h"
 
 typedef struct round_context {

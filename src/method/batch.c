@@ -1,5 +1,5 @@
 /* batch.c - the global batch of one round: samples, conditions, rewards, weights, rollouts. */
-#include "orw/method.h"
+#include "method.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * divides by the global batch. */
 
 #include "methods.h"
-#include "orw/private/terms.h"
+#include "terms.h"
 
 orw_tensor *orw_flow_error(orw_terms *terms) {
     return orw_squared_error(orw_terms_tape(terms), orw_terms_v(terms), orw_terms_u(terms));

@@ -1,11 +1,11 @@
 /* method.c - the register of methods, the options they share. */
-#include "orw/method.h"
+#include "method.h"
 
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/store.h"
+#include "store/store.h"
 
 const orw_option orw_method_options[] = {
     {"weight.tau", ORW_REAL, "1/reward", "1", 0, 1e6, NULL, "inverse temperature: w = exp(tau r)", ORW_STAGE_FINETUNE},

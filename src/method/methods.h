@@ -2,8 +2,8 @@
 #ifndef ORW_METHOD_METHODS_H
 #define ORW_METHOD_METHODS_H
 
-#include "orw/method.h"
-#include "orw/store.h"
+#include "method.h"
+#include "store/store.h"
 
 /* ---- weight.c: batch->weight ---- */
 

@@ -1,9 +1,9 @@
 /* probe.c - finds out what a method follows by trying it on made-up numbers, before a reward is called. */
 #include <math.h>
 
+#include "base/local.h"
 #include "methods.h"
-#include "orw/local.h"
-#include "orw/private/terms.h"
+#include "terms.h"
 
 orw_status orw_method_follows_ess(const orw_method *method, const orw_plan *plan, int groups, bool *follows) {
     ORW_LOCAL(orw_batch_destroy) orw_batch *batch = NULL;

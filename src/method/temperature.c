@@ -3,8 +3,8 @@
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/local.h"
 #include "methods.h"
-#include "orw/local.h"
 
 static int descending(const void *a, const void *b) {
     const double x = *(const double *)a, y = *(const double *)b;

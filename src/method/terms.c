@@ -1,7 +1,7 @@
 /* terms.c - the velocities that a method's loss asks for, each computed at most once per shard. */
-#include "orw/private/terms.h"
-#include "orw/diffusion.h"
-#include "orw/private/solver.h"
+#include "terms.h"
+#include "flow/model_solver.h"
+#include "model/diffusion.h"
 
 #include <math.h>
 #include <string.h>

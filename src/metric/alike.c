@@ -36,7 +36,7 @@ static orw_status make_room(const orw_model *judge, int count, orw_classified *i
 static orw_status look(const orw_model *judge, orw_tape *tape, int first, int count, const float *x,
                        orw_classified *images) {
     float *features = images->features + (size_t)first * (size_t)images->width;
-    ORW_CALL(orw_classifier_features(judge->network, tape, judge->values, count, x, features));
+    ORW_CALL(orw_network_features(judge->network, tape, judge->values, count, x, features));
     return orw_classifier_choose(judge->network, tape, judge->values, count, features, images->class_of + first);
 }
 

@@ -1,7 +1,7 @@
 /* blank.c - how many samples show nearly nothing. */
 #include <stdlib.h>
 
-#include "orw/metrics.h"
+#include "metrics.h"
 
 const orw_option orw_blank_options[] = {
     {"blank.below", ORW_REAL, "", "0.1", 0, 2, NULL,

@@ -1,5 +1,5 @@
 /* difference.c - how different two samples are, on average. */
-#include "orw/metrics.h"
+#include "metrics.h"
 
 const orw_option orw_difference_options[] = {{.key = NULL}};
 

@@ -7,7 +7,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 #define STAGE ORW_STAGE_LATER ORW_STAGE_EVALUATE
 const orw_option orw_dino_options[] = {

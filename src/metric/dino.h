@@ -3,8 +3,8 @@
 #ifndef ORW_METRIC_DINO_H
 #define ORW_METRIC_DINO_H
 
-#include "orw/judge.h"
-#include "orw/metrics.h"
+#include "judge.h"
+#include "metrics.h"
 
 /* The first member of both metrics' states. */
 typedef struct orw_dino {

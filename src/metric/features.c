@@ -1,5 +1,5 @@
 /* features.c - the Gaussian of images in a classifier's features. */
-#include "orw/features.h"
+#include "features.h"
 
 #include <math.h>
 #include <stdlib.h>
@@ -8,18 +8,13 @@
 
 enum { CHUNK = 16 };
 
-int orw_features_width(const orw_network *classifier) {
-    const int width = orw_classifier_width(classifier);
-    return width ? width : orw_detector_width(classifier);
-}
-
 orw_status orw_judged_features(const orw_model *classifier, orw_tape *tape, int count, size_t D, const float *x,
                                float *features) {
     size_t width = (size_t)orw_features_width(classifier->network);
     for (int i = 0; i < count; i += CHUNK) {
         int some = count - i < CHUNK ? count - i : CHUNK;
-        ORW_CALL((orw_detector_width(classifier->network) ? orw_detector_features : orw_classifier_features)(
-            classifier->network, tape, classifier->values, some, x + (size_t)i * D, features + (size_t)i * width));
+        ORW_CALL(orw_network_features(classifier->network, tape, classifier->values, some, x + (size_t)i * D,
+                                      features + (size_t)i * width));
     }
     return ORW_OK;
 }

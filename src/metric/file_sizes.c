@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "judged.h"
-#include "orw/wasserstein.h"
+#include "wasserstein.h"
 
 const orw_option orw_file_sizes_options[] = {ORW_FILE_SIZES_KEYS(ORW_STAGE_LATER ORW_STAGE_EVALUATE), {.key = NULL}};
 

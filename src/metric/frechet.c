@@ -1,6 +1,6 @@
 /* frechet.c - Gaussians of clouds and the Frechet distance between them. Sums run in double, in the order of the
  * vectors. */
-#include "orw/frechet.h"
+#include "frechet.h"
 
 #include <gsl/gsl_eigen.h>
 #include <gsl/gsl_errno.h>

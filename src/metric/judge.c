@@ -1,11 +1,11 @@
 /* judge.c - vectors of images, and what they say of variety and classes. */
-#include "orw/judge.h"
+#include "judge.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/metric.h"
+#include "metric.h"
 
 /* Rows [first, last) of the vectors of `count` images. */
 static orw_status encode(const orw_encoder *encoder, const orw_dataset *images, int count, int first, int last,

@@ -2,9 +2,9 @@
 #ifndef ORW_METRIC_JUDGED_H
 #define ORW_METRIC_JUDGED_H
 
-#include "orw/local.h"
-#include "orw/metrics.h"
-#include "orw/reward.h"
+#include "base/local.h"
+#include "metrics.h"
+#include "reward/reward.h"
 
 /* In the entry of one that needs real images too: the `columns`, `open` and `measure` of its file. */
 #define JUDGED .columns = columns, .needs_judge = true, .needs_images = true, .open = open, .measure = measure

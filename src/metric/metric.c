@@ -1,6 +1,6 @@
 /* metric.c - summaries of a batch. Sums run in double and in the order of the global index: the same on any rank count.
  */
-#include "orw/metric.h"
+#include "metric.h"
 
 #include <gsl/gsl_sort.h>
 #include <gsl/gsl_statistics_double.h>

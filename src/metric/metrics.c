@@ -1,5 +1,5 @@
 /* metrics.c - the register of metrics, and the observer that an experiment's own columns and those make together. */
-#include "orw/metrics.h"
+#include "metrics.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -67,9 +67,8 @@ bool orw_metrics_has(const orw_config *config, const char *name) {
 
 /* One's own digits that have names are numbered by the alphabet, where "one" is even. */
 orw_status orw_metrics_check_classes(const orw_config *config, const orw_dataset *train) {
-    int wanted;
-    if (orw_metrics_has(config, "named") && orw_config_has(config, "reward.text"))
-        ORW_CALL(orw_class_named(train, orw_config_text(config, "reward.text"), &wanted));
+    for (int i = 0; i < ENTRIES; i++)
+        if (entries[i]->check && orw_metrics_has(config, entries[i]->name)) ORW_CALL(entries[i]->check(config, train));
     if (!orw_metrics_has(config, "digits")) return ORW_OK;
     if (train->classes != 10)
         return orw_error(ORW_ERR_INPUT, "data.set: %s has %d classes, expected ten, as digits have", train->name,

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/judge.h"
+#include "judge.h"
 
 void orw_probe_clear(orw_linear_probe *probe) {
     free(probe->weights);

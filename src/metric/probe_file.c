@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/judge.h"
-#include "orw/textfile.h"
+#include "base/textfile.h"
+#include "judge.h"
 
 enum { MOST_BYTES = 64 << 20, DIGITS = 5 };
 

@@ -4,8 +4,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "dino.h"
-#include "orw/local.h"
 #include "words.h"
 
 const orw_option orw_prompts_options[] = {{.key = NULL}};

@@ -3,9 +3,9 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/local.h"
-#include "orw/metrics.h"
-#include "orw/private/columns.h"
+#include "base/local.h"
+#include "metrics.h"
+#include "table/columns.h"
 
 static const orw_column columns[] = {
     {"variety", "sd", "mean distance of two samples, the root mean square over the standardised columns"},

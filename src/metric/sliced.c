@@ -2,9 +2,9 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/metrics.h"
-#include "orw/private/dataset.h"
-#include "orw/wasserstein.h"
+#include "metrics.h"
+#include "table/tabular.h"
+#include "wasserstein.h"
 
 const orw_option orw_sliced_options[] = {ORW_SLICED_KEYS(ORW_STAGE_LATER ORW_STAGE_EVALUATE), {.key = NULL}};
 

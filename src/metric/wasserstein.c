@@ -1,11 +1,11 @@
 /* wasserstein.c - W2 between batches of samples: by quantiles on the line, by assignment in any dimension, sliced. */
-#include "orw/wasserstein.h"
+#include "wasserstein.h"
 
 #include <gsl/gsl_sort.h>
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/flow.h"
+#include "flow/flow.h"
 
 static orw_status no_memory(int count) {
     return orw_error(ORW_ERR_SYSTEM, "no memory for the distance of %d samples", count);

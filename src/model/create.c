@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
+#include "latent.h"
 #include "network.h"
-#include "orw/latent.h"
-#include "orw/local.h"
 
 /* Offsets are multiples of 16 floats, so that every parameter starts at a cache line. */
 #define ALIGNMENT 16

@@ -4,7 +4,7 @@
 
 #include <stdlib.h>
 
-#include "orw/private/dataset.h"
+#include "table/tabular.h"
 
 #define LAYERS 16
 

@@ -1,7 +1,7 @@
 /* network.c - an architecture and the table of its named parameters: adding to it, asking it, handing parameters to
  * operators. */
 #include "network.h"
-#include "orw/private/pages.h"
+#include "base/pages.h"
 
 #include <stdlib.h>
 #include <string.h>

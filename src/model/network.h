@@ -4,9 +4,9 @@
 #ifndef ORW_MODEL_NETWORK_H
 #define ORW_MODEL_NETWORK_H
 
-#include "orw/model.h"
-#include "orw/private/replica.h"
-#include "orw/tabular.h"
+#include "model.h"
+#include "parallel/replica.h"
+#include "table/tabular.h"
 
 #define ORW_AUTOENCODER_PREFIX "autoencoder." /* of its keys in a flow's description, and of its parameters */
 
@@ -75,7 +75,9 @@ struct orw_network {
         *schedule;        /* by which its prediction becomes a velocity; in `plan`; NULL: it is one */
     int decoded[3];       /* height, width and channels of what its own decoder makes; 0: it has none */
     orw_columns *columns; /* that a flow of a table's rows carries; NULL: none */
-    orw_status status;    /* first failure while adding parameters: checked once, when the network is built */
+    int feature_width;    /* of what its last layer sees; 0: it is no classifier or detector */
+    orw_tensor *(*features)(const struct orw_pass *pass, orw_tensor *x);
+    orw_status status; /* first failure while adding parameters: checked once, when the network is built */
     void *plan;
     orw_replica shared_values, shared_frozen; /* after orw_network_share */
 };

@@ -15,9 +15,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "fold.h"
 #include "network.h"
-#include "orw/private/deviation.h"
-#include "orw/private/fold.h"
+#include "tensor/deviation.h"
 
 #define STAGE    ORW_STAGE_LATER ORW_STAGE_BASE
 #define NORM_EPS 1e-5f

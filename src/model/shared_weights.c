@@ -1,5 +1,5 @@
 /* shared_weights.c - moves a model's weights into the shared memory of its node. */
-#include "orw/private/shared_weights.h"
+#include "shared_weights.h"
 
 #include <stdlib.h>
 

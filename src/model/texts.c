@@ -1,12 +1,12 @@
 /* texts.c - from a U-Net without labels to one whose labels stand for texts, and on to one with plain labels. */
+#include "labels.h"
 #include "network.h"
-#include "orw/labels.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 bool orw_network_has_texts(const orw_network *network) {
     return orw_network_find(network, ORW_TEXTS_MAP) >= 0;

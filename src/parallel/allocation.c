@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
-#include "orw/local.h"
-#include "orw/private/cgroup.h"
+#include "base/cgroup.h"
+#include "base/local.h"
 #include "task.h"
 
 static int cores_of_mask(void) {

@@ -2,7 +2,7 @@
 #ifndef ORW_PARALLEL_COMM_H
 #define ORW_PARALLEL_COMM_H
 
-#include "orw/parallel.h"
+#include "parallel.h"
 
 struct orw_comm {
     MPI_Comm mpi;

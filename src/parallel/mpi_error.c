@@ -1,7 +1,7 @@
 /* mpi_error.c - a failure of MPI as one of ours. */
 #include <string.h>
 
-#include "orw/parallel.h"
+#include "parallel.h"
 
 orw_status orw_mpi_error(int code, const char *call) {
     char text[MPI_MAX_ERROR_STRING] = "";

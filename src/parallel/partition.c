@@ -3,8 +3,8 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "base/local.h"
 #include "comm.h"
-#include "orw/local.h"
 #include "slices.h"
 
 /* Recursive halving begins with the nearest ranks, so it leaves the groups in bit-reversed order. */

@@ -1,5 +1,5 @@
 /* plan.c - which rank computes which shard of the global batch, and rows collected from all ranks. */
-#include "orw/parallel.h"
+#include "parallel.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,12 +1,12 @@
 /* pool.c - a batch's rows in POSIX shared memory. Unlike an MPI window (share.c) it is given back by each process on
  * its own, so a rank that unwinds from a failure waits for nobody. */
-#include "orw/private/pool.h"
+#include "pool.h"
 
 #include <stdlib.h>
 #include <sys/mman.h>
 
 #include "comm.h"
-#include "orw/private/schedule.h"
+#include "schedule.h"
 
 struct orw_pool {
     const orw_comm *comm;

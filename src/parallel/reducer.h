@@ -3,7 +3,7 @@
 #ifndef ORW_PARALLEL_REDUCER_H
 #define ORW_PARALLEL_REDUCER_H
 
-#include "orw/private/partition.h"
+#include "partition.h"
 
 enum {
     REDUCE_DEPTH = 64,     /* pieces of one rank: at most two per level */

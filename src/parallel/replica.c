@@ -1,12 +1,12 @@
 /* replica.c - weights in the shared memory of each node, and the all-gather that keeps the nodes' copies equal. */
-#include "orw/private/replica.h"
+#include "replica.h"
 
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
 
+#include "base/pages.h"
 #include "comm.h"
-#include "orw/private/pages.h"
 #include "slices.h"
 
 enum { LINE = 64 };

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "task.h"
 
 /* Patterns of names, separated by blanks. Settings such as SLURM_CONF, SLURM_MPI_TYPE and SBATCH_* match none. */

@@ -1,5 +1,5 @@
 /* schedule.c - the pieces of a batch, and which rank works on which. */
-#include "orw/private/schedule.h"
+#include "schedule.h"
 
 #include "comm.h"
 

@@ -3,7 +3,7 @@
  * It lives as long as the communicator. Windows are freed collectively, and a rank that unwinds from a failure of its
  * own must not wait for others that know nothing of it. */
 #include "comm.h"
-#include "orw/private/pool.h"
+#include "pool.h"
 
 #include <stdint.h>
 #include <stdlib.h>

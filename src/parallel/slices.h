@@ -2,7 +2,7 @@
 #ifndef ORW_PARALLEL_SLICES_H
 #define ORW_PARALLEL_SLICES_H
 
-#include "orw/private/partition.h"
+#include "partition.h"
 
 enum { SLICE_MESSAGE = 1 << 28 }; /* most floats in a message: MPI counts are ints */
 

@@ -6,9 +6,9 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/local.h"
-#include "orw/parallel.h"
-#include "orw/private/cgroup.h"
+#include "base/cgroup.h"
+#include "base/local.h"
+#include "parallel.h"
 
 /* Every list has mpirun before SLURM, which may have started mpirun's daemon. MPICH's may tell only its node's ranks.
  */

@@ -2,7 +2,7 @@
 #ifndef ORW_PARALLEL_TASK_H
 #define ORW_PARALLEL_TASK_H
 
-#include "orw/private/allocation.h"
+#include "allocation.h"
 
 #define ORW_NAMES(...) ((const char *const[]){__VA_ARGS__, NULL})
 

@@ -3,7 +3,7 @@
  * The first ranks of the nodes form a ring of TCP connections that carry no data. The kernels keep them alive, so a
  * rank that computes, sleeps or is suspended is never missed, and any split of the nodes cuts the ring. */
 #include "watch.h"
-#include "orw/private/relay.h"
+#include "base/relay.h"
 
 #include <errno.h>
 #include <netdb.h>

@@ -2,7 +2,7 @@
 #ifndef ORW_PARALLEL_WATCH_H
 #define ORW_PARALLEL_WATCH_H
 
-#include "orw/parallel.h"
+#include "parallel.h"
 
 typedef struct orw_watch orw_watch;
 

@@ -4,8 +4,8 @@
  * its identity says. */
 #include <ctype.h>
 
+#include "base/redact.h"
 #include "frame.h"
-#include "orw/private/redact.h"
 
 const orw_config *orw_common_config(const orw_config *config) {
     const orw_context *context = orw_context_of(config);

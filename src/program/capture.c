@@ -3,8 +3,8 @@
 #include <string.h>
 #include <sys/mman.h>
 
-#include "orw/private/driver.h"
-#include "orw/textfile.h"
+#include "base/textfile.h"
+#include "driver.h"
 #include "supervisor.h"
 
 static orw_status capture(const char *const *command, FILE *file, char **output, int *exit_status) {

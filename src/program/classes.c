@@ -5,12 +5,12 @@
 #include <string.h>
 
 #include "classes.h"
+#include "fit/prompted.h"
 #include "frame.h"
-#include "orw/private/prompted.h"
-#include "orw/private/shared_weights.h"
-#include "orw/private/store.h"
-#include "orw/scene.h"
+#include "model/shared_weights.h"
 #include "samples.h"
+#include "scenes/scenes.h"
+#include "store/model_text.h"
 
 /* Labels without a name are called by their number. */
 static orw_status name_labels(const orw_dataset *train, orw_classes *own) {

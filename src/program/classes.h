@@ -2,7 +2,7 @@
 #ifndef ORW_PROGRAM_CLASSES_H
 #define ORW_PROGRAM_CLASSES_H
 
-#include "orw/experiment.h"
+#include "experiment.h"
 
 typedef struct orw_classes {
     /* What a model that takes a class is asked for: a label or, where the images have captions, a different one of

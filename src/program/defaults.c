@@ -1,8 +1,8 @@
 /* defaults.c - the defaults that depend on the base model. Up to version 0.5.0 these keys had their presets whatever
  * the model, and an experiment that was begun so keeps them: its runs stay complete, and go on as they began. */
+#include "flow/model_solver.h"
 #include "frame.h"
-#include "orw/private/solver.h"
-#include "orw/private/space.h"
+#include "space/space.h"
 
 static const char mark[] = "defaults"; /* in the provenance of what is made with the model's */
 

@@ -1,8 +1,8 @@
 /* downloads.c - the data sets and models that a configuration needs from data/fetch. */
-#include "orw/private/downloads.h"
+#include "base/downloads.h"
 
+#include "fit/prompted.h"
 #include "frame.h"
-#include "orw/private/prompted.h"
 
 static const char *text_of(const orw_config *config, const char *key) {
     return orw_config_has(config, key) ? orw_config_raw(config, key) : "";

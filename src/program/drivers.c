@@ -2,12 +2,12 @@
  * judge and metrics come from the configuration. A name decides their defaults and which keys there are, since stored
  * results depend on exactly those. */
 #include "classes.h"
+#include "fit/prompted.h"
 #include "frame.h"
-#include "orw/private/columns.h"
-#include "orw/private/prompted.h"
-#include "orw/private/space.h"
-#include "orw/reader.h"
-#include "orw/scene.h"
+#include "scenes/reward_networks.h"
+#include "scenes/scenes.h"
+#include "space/space.h"
+#include "table/columns.h"
 
 /* What the steps of an experiment keep. */
 typedef struct kept {

@@ -1,5 +1,5 @@
 /* experiment.c - an experiment on images, step by step: read it from the bottom. */
-#include "orw/experiment.h"
+#include "experiment.h"
 
 #include <stdlib.h>
 

@@ -4,9 +4,9 @@
 
 #include <string.h>
 
-#include "orw/config_lines.h"
-#include "orw/experiment.h"
-#include "orw/private/job_table.h"
+#include "base/config_lines.h"
+#include "experiment.h"
+#include "job_table.h"
 
 static inline bool begins_with(const char *text, const char *start) {
     return strncmp(text, start, strlen(start)) == 0;

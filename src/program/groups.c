@@ -2,8 +2,8 @@
 #include <ctype.h>
 #include <stdlib.h>
 
+#include "base/textfile.h"
 #include "frame.h"
-#include "orw/textfile.h"
 
 enum { MOST_RUNS = 4096, MOST_KEYS = 12, LONGEST_GROUP = 40, LONGEST_LABEL = 120, VALUE = 1024, KEY = 64 };
 

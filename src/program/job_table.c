@@ -1,10 +1,10 @@
 /* job_table.c - the table of jobs in memory and as text. */
-#include "orw/private/job_table.h"
+#include "job_table.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 #define COLUMNS                                                                                                        \
     "experiment\tstage\tjob\tstate\tafter\tranks\tshards\tdownloads\tmissing\treference\tsettings\toptions\tdriver"

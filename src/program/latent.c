@@ -1,7 +1,7 @@
 /* latent.c - an experiment's base model: a flow in pixels, or in the latents of an autoencoder, which is a stage before
  * it. */
 #include "frame.h"
-#include "orw/private/shared_weights.h"
+#include "model/shared_weights.h"
 
 orw_status orw_experiment_autoencoder(orw_experiment *self, orw_model *autoencoder) {
     ORW_LOCAL(orw_place_clear) orw_place place = {0};

@@ -7,7 +7,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/private/allocation.h"
+#include "parallel/allocation.h"
 
 /* Bound ranks of several jobs would all sit on the first cores, and Open MPI does not count hardware threads. */
 #ifdef OPEN_MPI

@@ -2,7 +2,7 @@
 #ifndef ORW_PROGRAM_LAUNCHER_H
 #define ORW_PROGRAM_LAUNCHER_H
 
-#include "orw/local.h"
+#include "base/local.h"
 
 typedef struct orw_launch {
     const char *const *command; /* ends with NULL */

@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <unistd.h>
 
+#include "base/textfile.h"
 #include "frame.h"
-#include "orw/textfile.h"
 
 #define DRIVERS "finetune|target_image|compression|steering|text_image|theory|sd3"
 #define LETTERS "abcdefghijklmnopqrstuvwxyz"

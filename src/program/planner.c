@@ -6,8 +6,8 @@
 #include <unistd.h>
 
 #include "frame.h"
-#include "orw/private/ranks.h"
-#include "orw/private/reward_history.h"
+#include "loop/ranks.h"
+#include "reward/reward_history.h"
 
 /* ---------------------------------------------------------------- rows ------------------------------------------ */
 

@@ -9,8 +9,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
+#include "base/relay.h"
 #include "frame.h"
-#include "orw/private/relay.h"
 
 static void become_job(const orw_launch *launch, pid_t parent, int output, int errors) {
     const char *terminal = ttyname(STDERR_FILENO);

@@ -2,11 +2,11 @@
 #include <stddef.h>
 #include <stdlib.h>
 
+#include "base/home.h"
+#include "base/version.h"
+#include "driver.h"
 #include "frame.h"
-#include "orw/home.h"
-#include "orw/private/driver.h"
-#include "orw/private/reward_history.h"
-#include "orw/version.h"
+#include "reward/reward_history.h"
 
 /* What the command line says; much of it stands in the program. */
 typedef struct arguments {

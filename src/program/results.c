@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "frame.h"
-#include "orw/private/reward_history.h"
-#include "orw/private/search.h"
+#include "reward/reward_history.h"
+#include "search/search.h"
 
 /* ---------------------------------------------------------------- stages ---------------------------------------- */
 

@@ -3,8 +3,8 @@
 #include "rewards.h"
 
 #include "frame.h"
-#include "orw/private/reward_history.h"
-#include "orw/private/search.h"
+#include "reward/reward_history.h"
+#include "search/search.h"
 
 static bool decides(const orw_program *program) {
     return orw_comm_rank(program->comm) == 0;

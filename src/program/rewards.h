@@ -2,7 +2,7 @@
 #ifndef ORW_PROGRAM_REWARDS_H
 #define ORW_PROGRAM_REWARDS_H
 
-#include "orw/program.h"
+#include "program.h"
 
 /* Once the rewards are open: refuses one that was edited while the models were trained. */
 orw_status orw_program_verify_rewards(const orw_program *program);

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "frame.h"
-#include "orw/private/ranks.h"
+#include "loop/ranks.h"
 #include "rewards.h"
 
 /* `row`: the reference's evaluation, where it is this that is made; NULL: a run.

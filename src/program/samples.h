@@ -2,8 +2,8 @@
 #ifndef ORW_PROGRAM_SAMPLES_H
 #define ORW_PROGRAM_SAMPLES_H
 
-#include "orw/experiment.h"
-#include "orw/private/space.h"
+#include "experiment.h"
+#include "space/space.h"
 
 /* By the data and the base model, as far as they are there. */
 orw_space orw_experiment_space(const orw_experiment *self);

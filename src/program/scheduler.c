@@ -4,9 +4,9 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
-#include "orw/private/allocation.h"
-#include "orw/private/driver.h"
-#include "orw/private/job_table.h"
+#include "driver.h"
+#include "job_table.h"
+#include "parallel/allocation.h"
 #include "supervisor.h"
 
 typedef struct scheduler {

@@ -7,10 +7,10 @@
 #include <string.h>
 
 #include "frame.h"
-#include "orw/private/dataset.h"
-#include "orw/private/score_cache.h"
-#include "orw/private/search.h"
+#include "reward/score_cache.h"
 #include "samples.h"
+#include "search/search.h"
+#include "table/tabular.h"
 
 static size_t sample_size(const orw_experiment *self) {
     const orw_space space = orw_experiment_space(self);

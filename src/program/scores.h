@@ -2,7 +2,7 @@
 #ifndef ORW_PROGRAM_SCORES_H
 #define ORW_PROGRAM_SCORES_H
 
-#include "orw/experiment.h"
+#include "experiment.h"
 
 /* Before the rewards are tried: checks the budget and opens the score cache. Not collective. */
 orw_status orw_scores_open(orw_experiment *self);

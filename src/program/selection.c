@@ -1,8 +1,8 @@
 /* selection.c - the runs of all groups together: checked, chosen by --run, and handed to the driver. */
 #include <stdlib.h>
 
+#include "encoder/shareable.h"
 #include "frame.h"
-#include "orw/private/shareable.h"
 
 /* ---------------------------------------------------------------- checks ---------------------------------------- */
 

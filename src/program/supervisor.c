@@ -6,7 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/relay.h"
+#include "base/relay.h"
 #include "process.h"
 
 /* SIGPIPE comes when Ctrl-C has ended a `tee` behind us, and must not cost the checkpoints. */

@@ -7,8 +7,8 @@
  *   sweep.only               all groups
  *
  * By --set they replace those groups of a file, so that a command keeps its meaning when the file is rewritten. */
+#include "base/textfile.h"
 #include "frame.h"
-#include "orw/textfile.h"
 
 #define OLDER(key, type, help) {key, type, "", "", 0, 1e9, NULL, "older form of " help, ORW_INCIDENTAL},
 #define SWEPT(name)            OLDER("sweep." #name, ORW_REALS, "run." #name ".alpha")

@@ -1,7 +1,7 @@
 /* brightness.c - the mean of a sample's pixels: the smallest reward, to start one's own from. */
 #include <stdlib.h>
 
-#include "orw/reward.h"
+#include "reward.h"
 
 const orw_option orw_brightness_options[] = {{.key = NULL}}; /* no key of its own */
 

@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/tokenizer.h"
+#include "encoder/tokenizer.h"
 
 #define STAGE   ORW_STAGE_LATER ORW_STAGE_EVALUATE
 #define SCORES  "cosine|probability|contrast|difference"

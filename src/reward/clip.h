@@ -2,7 +2,7 @@
 #ifndef ORW_REWARD_CLIP_H
 #define ORW_REWARD_CLIP_H
 
-#include "orw/reward.h"
+#include "reward.h"
 
 /* Reads the model into memory once per node, where the reward finds it when it is opened. Collective. */
 orw_status orw_clip_share(orw_comm *comm, const orw_reward_host *host);

@@ -6,7 +6,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "parts.h"
 #include "worker.h"
 

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/textfile.h"
+#include "base/local.h"
+#include "base/textfile.h"
 
 typedef struct cursor {
     const char *key, *text, *at;

@@ -2,7 +2,7 @@
 #ifndef ORW_REWARD_EXPRESSION_H
 #define ORW_REWARD_EXPRESSION_H
 
-#include "orw/reward.h"
+#include "reward.h"
 
 /* 0.7*NAME:ARGUMENT */
 typedef struct orw_reward_term {

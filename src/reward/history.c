@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/context.h"
+#include "base/context.h"
+#include "base/local.h"
 
 orw_status orw_reward_history_create(const char *folder, const char *reference, orw_reward_history **history) {
     orw_reward_history *self = *history = calloc(1, sizeof *self);

@@ -2,8 +2,8 @@
 #ifndef ORW_REWARD_HISTORY_INSIDE_H
 #define ORW_REWARD_HISTORY_INSIDE_H
 
-#include "orw/local.h"
-#include "orw/private/reward_history.h"
+#include "base/local.h"
+#include "reward_history.h"
 #include "versions.h"
 
 struct orw_reward_history {

@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/context.h"
+#include "base/local.h"
 #include "history.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
 
 const char *orw_spelling_of(const orw_config *config, const char *key) {
     return orw_config_has(config, key) ? orw_config_raw(config, key) : "";

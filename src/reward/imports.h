@@ -2,7 +2,7 @@
 #ifndef ORW_REWARD_IMPORTS_H
 #define ORW_REWARD_IMPORTS_H
 
-#include "orw/base.h"
+#include "base/base.h"
 
 /* Adds the file and the modules that it imports, directly or not, to `files`: real path -> name, such as
  * "lib/physics.py". Those that are there already are not read again. Only a `script` runs as __main__. */

@@ -1,7 +1,7 @@
 /* jpeg_size.c - the size of a sample as a JPEG file, negative so that small files are good: the reward of the paper's
  * second experiment. */
-#include "orw/data.h"
-#include "orw/reward.h"
+#include "data/data.h"
+#include "reward.h"
 
 #include <math.h>
 #include <stdlib.h>

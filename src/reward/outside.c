@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "orw/local.h"
-#include "orw/private/context.h"
+#include "base/context.h"
+#include "base/local.h"
 
 enum { MOST_FILES = 96, LONGEST_CAPTION = 1 << 16 };
 

@@ -4,7 +4,7 @@
 
 #include <time.h>
 
-#include "orw/reward.h"
+#include "reward.h"
 
 orw_status orw_reward_digest_file(const char *path, char digest[ORW_SHA256_TEXT]);
 /* The identity that such a reward begins with: the content of these files (a NULL ends them) and of those that

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "imports.h"
-#include "orw/local.h"
 #include "outside.h"
 
 static orw_status add_part(orw_parts *parts, const char *role, const char *digest, const char *name) {

@@ -1,4 +1,4 @@
-/* parts.h - private: what a reward of the user's consists of (orw/private/reward_history.h). */
+/* parts.h - private: what a reward of the user's consists of (reward/reward_history.h). */
 #ifndef ORW_REWARD_PARTS_H
 #define ORW_REWARD_PARTS_H
 

@@ -2,10 +2,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/score_cache.h"
+#include "base/local.h"
 #include "outside.h"
 #include "parts.h"
+#include "score_cache.h"
 
 /* To list a module that is a part already changes nothing. */
 static orw_status add_listed(orw_parts *parts, const orw_config *config) {

@@ -8,7 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "orw/home.h"
+#include "base/home.h"
 #include "orw/reward_plugin.h"
 #include "outside.h"
 #include "parts.h"

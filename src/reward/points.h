@@ -2,7 +2,7 @@
 #ifndef ORW_REWARD_POINTS_H
 #define ORW_REWARD_POINTS_H
 
-#include "orw/reward.h"
+#include "reward.h"
 
 /* Takes over the state, from malloc; NULL: there was no memory for it. */
 orw_status orw_reward_of_points(const char *name,

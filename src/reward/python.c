@@ -8,12 +8,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/context.h"
+#include "base/home.h"
+#include "base/local.h"
 #include "imports.h"
-#include "orw/home.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/private/reward_history.h"
 #include "parts.h"
+#include "reward_history.h"
 #include "worker.h"
 
 const orw_option orw_python_options[] = {

@@ -1,11 +1,11 @@
 /* reward.c - the register of rewards, and one of them at work. */
-#include "orw/reward.h"
+#include "reward.h"
 
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 #define ENTRY(name) &orw_reward_##name,
 static const orw_reward *const kinds[] = {ORW_REWARDS(ENTRY)};

@@ -6,15 +6,15 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/context.h"
+#include "base/home.h"
+#include "base/local.h"
 #include "clip.h"
 #include "even_digit.h"
 #include "expression.h"
-#include "orw/home.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/private/reward_history.h"
-#include "orw/private/score_cache.h"
 #include "parts.h"
+#include "reward_history.h"
+#include "score_cache.h"
 #include "worker.h"
 
 const orw_option orw_rewards_options[] = {

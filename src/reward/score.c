@@ -2,8 +2,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/local.h"
-#include "orw/reward.h"
+#include "base/local.h"
+#include "reward.h"
 
 static orw_status score_in_floats(const orw_reward *reward, orw_tape *tape, const orw_scored *samples, double *values) {
     ORW_LOCAL(orw_free) float *floats = calloc((size_t)samples->count + 1, sizeof *floats);

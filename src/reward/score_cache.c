@@ -1,7 +1,7 @@
 /* score_cache.c - scores in a search tree, and in text files. A line has a checksum of its rest, a digest of reward and
  * sample, the score, and the sample's numbers, which are there for people. If the call ran out of time, the word
  * "timeout" and the limit follow. Version 0.4.0 also wrote lines that end with the word "call". */
-#include "orw/private/score_cache.h"
+#include "score_cache.h"
 
 #include <dirent.h>
 #include <errno.h>
@@ -13,9 +13,9 @@
 #include <sys/random.h>
 #include <unistd.h>
 
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/private/reward_history.h"
+#include "base/context.h"
+#include "base/local.h"
+#include "reward_history.h"
 #include "worker.h"
 
 typedef struct {

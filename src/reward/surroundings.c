@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/tabular.h"
+#include "base/context.h"
+#include "base/local.h"
+#include "table/tabular.h"
 
 orw_status orw_reward_copy_columns(const orw_reward_host *host, char **columns) {
     const orw_context *context = orw_context_of(host->config);

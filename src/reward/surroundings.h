@@ -2,8 +2,8 @@
 #ifndef ORW_REWARD_SURROUNDINGS_H
 #define ORW_REWARD_SURROUNDINGS_H
 
-#include "orw/private/allocation.h"
-#include "orw/reward.h"
+#include "parallel/allocation.h"
+#include "reward.h"
 
 /* The value of ORW_COLUMNS for a reward that is being opened, which keeps it because another experiment may change the
  * variable. The caller frees; NULL: it is unset. */

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/private/score_cache.h"
+#include "base/context.h"
+#include "base/local.h"
 #include "outside.h"
+#include "score_cache.h"
 
 enum { TRIED = 2 }; /* images at first: one number for all of them is not enough */
 

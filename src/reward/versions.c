@@ -12,7 +12,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 void orw_versions_clear(orw_versions *versions) {
     for (int i = 0; i < versions->count; i++) orw_dictionary_destroy(&versions->all[i]);

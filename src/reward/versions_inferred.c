@@ -4,13 +4,13 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/context.h"
+#include "base/local.h"
+#include "base/textfile.h"
 #include "imports.h"
-#include "orw/latent.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/private/score_cache.h"
-#include "orw/tabular.h"
-#include "orw/textfile.h"
+#include "model/latent.h"
+#include "score_cache.h"
+#include "table/tabular.h"
 #include "versions.h"
 
 /* "KEY=VALUE" into text[ORW_FORMATTED], with the value that a stored configuration has, or else `preset`. */

@@ -9,8 +9,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "orw/home.h"
-#include "orw/local.h"
+#include "base/home.h"
+#include "base/local.h"
 #include "surroundings.h"
 
 enum { PROTOCOL = 1, HEADER = 40 };

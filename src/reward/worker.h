@@ -3,8 +3,8 @@
 #ifndef ORW_REWARD_WORKER_H
 #define ORW_REWARD_WORKER_H
 
-#include "orw/private/child.h"
 #include "outside.h"
+#include "parallel/child.h"
 
 enum { ORW_WORKER_WORDS = 64, ORW_WORKER_MORE = 128 };
 

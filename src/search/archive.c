@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/columns.h"
+#include "table/columns.h"
 
 void orw_archive_clear(orw_archive *archive) {
     free(archive->designs);

@@ -2,7 +2,7 @@
 #ifndef ORW_SEARCH_ARCHIVE_H
 #define ORW_SEARCH_ARCHIVE_H
 
-#include "orw/tabular.h"
+#include "table/tabular.h"
 
 enum { ORW_FIRST_DESIGNS = 8 }; /* that are spread over the table, before anything is predicted */
 

@@ -4,11 +4,11 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "gaussian_process.h"
-#include "orw/local.h"
-#include "orw/private/columns.h"
 #include "screen.h"
 #include "state.h"
+#include "table/columns.h"
 
 typedef struct candidates {
     int count;

@@ -1,12 +1,12 @@
 /* cost.c - what screening adds to the cost of a run. */
-#include "orw/private/cost.h"
+#include "fit/cost.h"
 
 #include <math.h>
 #include <stdlib.h>
 
+#include "base/context.h"
+#include "base/local.h"
 #include "gaussian_process.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
 #include "state.h"
 
 enum { MOST_SCORED = 400, TIMED = 1000 };

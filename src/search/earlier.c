@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/score_cache.h"
+#include "base/local.h"
+#include "reward/score_cache.h"
 #include "state.h"
 
 /* Of the run's name and identity, without the budget. */

@@ -10,7 +10,7 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/private/columns.h"
+#include "table/columns.h"
 
 enum { BEST = 200, LATEST = 200, MOST = BEST + LATEST, BLOCK = ORW_GAUSSIAN_PROCESS_BLOCK };
 static const double noise = 0.02; /* a variance, which also keeps the kernel matrix positive definite */

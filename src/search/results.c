@@ -3,8 +3,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/score_cache.h"
+#include "base/local.h"
+#include "reward/score_cache.h"
 #include "state.h"
 
 /* A function that is minimised keeps its own sign. */

@@ -4,8 +4,8 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "orw/local.h"
-#include "orw/private/columns.h"
+#include "base/local.h"
+#include "table/columns.h"
 
 /* The length of a - b, or `limit` if that is less. */
 static double distance(const float *a, const float *b, size_t F, double limit) {

@@ -6,8 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/score_cache.h"
+#include "base/local.h"
+#include "reward/score_cache.h"
 #include "state.h"
 
 enum { ROUND, REWARD, NUMBERS }; /* a record of the history */

@@ -3,7 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/context.h"
+#include "base/context.h"
 #include "state.h"
 
 extern const orw_option orw_finetune_options[]; /* src/fit/options.c */

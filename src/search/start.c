@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/columns.h"
+#include "base/local.h"
 #include "state.h"
+#include "table/columns.h"
 
 orw_status orw_archive_open(const orw_config *config, const orw_columns *columns, orw_archive *archive, int *unpaid) {
     const orw_score_list *given = &orw_context_of(config)->given, *tried = &orw_context_of(config)->tried;

@@ -3,7 +3,7 @@
 #define ORW_SEARCH_STATE_H
 
 #include "archive.h"
-#include "orw/private/search.h"
+#include "search.h"
 
 /* ---- settings.c */
 

@@ -3,10 +3,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "kinds.h"
-#include "orw/local.h"
-#include "orw/private/dataset.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
+#include "table/tabular.h"
 
 static const char shape_key[] = "sample_shape"; /* in a flow's description, and in the provenance of its results */
 

@@ -2,7 +2,7 @@
 #ifndef ORW_SPACE_KINDS_H
 #define ORW_SPACE_KINDS_H
 
-#include "orw/private/space.h"
+#include "space.h"
 
 /* An entry for each orw_space_NAME. The first that matches is taken; the last two cover all the rest. */
 #define ORW_SPACES(SPACE)                                                                                              \

@@ -1,7 +1,7 @@
 /* latents.c - images or arrays that are decoded from a flow's vectors, by its own decoder or a large pre-trained one.
  */
 #include "kinds.h"
-#include "orw/private/torch.h"
+#include "model/torch.h"
 
 static bool matches(const orw_space *space) {
     return space->decoder.network || orw_torch_has_decoder(space->flow);

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "kinds.h"
-#include "orw/local.h"
-#include "orw/private/dataset.h"
+#include "table/tabular.h"
 
 orw_shape orw_pixels_shape(const orw_space *space) {
     orw_shape shape = {0};

@@ -4,10 +4,10 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/local.h"
 #include "canvas.h"
-#include "orw/local.h"
-#include "orw/private/dataset.h"
-#include "orw/private/space.h"
+#include "space.h"
+#include "table/tabular.h"
 
 enum { MOST_COORDINATES = 3, MOST_CURVES = 6, USUAL_COUNT = 25, LONGEST_SIDE = 1 << 16, LABEL = 32 };
 /* Lengths, which are multiplied by the scale. */

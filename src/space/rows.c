@@ -5,11 +5,11 @@
 #include <string.h>
 #include <strings.h>
 
+#include "base/local.h"
 #include "kinds.h"
-#include "orw/local.h"
-#include "orw/private/columns.h"
-#include "orw/private/dataset.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
+#include "table/columns.h"
+#include "table/tabular.h"
 
 static const orw_columns *columns_of(const orw_space *space) {
     const orw_tabular *table = orw_tabular_of(space->data);

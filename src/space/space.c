@@ -2,9 +2,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "kinds.h"
-#include "orw/local.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
 
 #define ENTRY(name) &orw_space_##name,
 static const orw_space_kind *const kinds[] = {ORW_SPACES(ENTRY) NULL};

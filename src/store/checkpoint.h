@@ -5,8 +5,8 @@
 
 #include <limits.h>
 
+#include "checkpoint_slices.h"
 #include "h5.h"
-#include "orw/private/checkpoint_slices.h"
 
 typedef enum piece_type { FLOATS, INTEGERS, TABLE, IDENTITY, TEXT } piece_type;
 extern const char *const orw_piece_type[]; /* their names */

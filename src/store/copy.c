@@ -1,11 +1,11 @@
 /* copy.c - writes a model or samples file anew, since those of releases up to 0.5.0 are not redacted. */
-#include "orw/private/copy.h"
+#include "copy.h"
 
 #include <string.h>
 
+#include "base/local.h"
 #include "h5.h"
-#include "orw/local.h"
-#include "orw/place.h"
+#include "place.h"
 
 typedef struct original {
     hid_t file;

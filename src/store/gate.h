@@ -2,7 +2,7 @@
 #ifndef ORW_STORE_GATE_H
 #define ORW_STORE_GATE_H
 
-#include "orw/store.h"
+#include "store.h"
 
 enum { ORW_H5_RANK = 8, ORW_H5_NAME = 256, ORW_H5_TEXT = 1 << 20 };
 

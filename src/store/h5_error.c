@@ -1,5 +1,5 @@
 /* h5_error.c - what went wrong in HDF5, in one line instead of a printed stack. */
-#include "orw/store.h"
+#include "store.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/redact.h"
+#include "base/redact.h"
 
 enum { SLAB = 1 << 22 }; /* bytes compared at once */
 

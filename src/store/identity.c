@@ -1,8 +1,8 @@
 /* identity.c - the identity of a result or a checkpoint, and what differs between two identities. */
 #include "identity.h"
+#include "base/local.h"
+#include "base/redact.h"
 #include "h5.h"
-#include "orw/local.h"
-#include "orw/private/redact.h"
 
 #include <stdio.h>
 #include <stdlib.h>

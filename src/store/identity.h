@@ -2,7 +2,7 @@
 #ifndef ORW_STORE_IDENTITY_H
 #define ORW_STORE_IDENTITY_H
 
-#include "orw/place.h"
+#include "place.h"
 
 /* The value in the first of the lines "KEY = VALUE" with this key, of `length` characters; NULL: there is none. */
 const char *orw_identity_value(const char *lines, const char *key, size_t length);

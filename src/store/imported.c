@@ -1,10 +1,10 @@
 /* imported.c - what a model's file says of the weights that it was made of. */
-#include "orw/imported.h"
+#include "imported.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/data.h"
+#include "data/data.h"
 #include "stored.h"
 
 /* What is kept of the metadata goes into text attributes, whose names and values have limits. */

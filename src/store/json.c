@@ -8,7 +8,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 enum { most_bytes = 1 << 20 };
 

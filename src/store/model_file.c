@@ -1,10 +1,10 @@
 /* model_file.c - a network's description and parameters, under PyTorch's names and in PyTorch's shapes. */
 #include "model_file.h"
-#include "orw/latent.h"
-#include "orw/named.h"
-#include "orw/pipeline.h"
-#include "orw/private/store.h"
-#include "orw/private/torch.h"
+#include "base/named.h"
+#include "model/latent.h"
+#include "model/torch.h"
+#include "model_text.h"
+#include "pipeline.h"
 
 #include <inttypes.h>
 #include <stdlib.h>

@@ -1,11 +1,11 @@
 /* pipeline.c - reading a folder of diffusers with one UNet2DModel. */
+#include "base/local.h"
+#include "base/textfile.h"
+#include "imported.h"
+#include "model/diffusion.h"
 #include "model_file.h"
-#include "orw/diffusion.h"
-#include "orw/imported.h"
-#include "orw/local.h"
-#include "orw/pretrained.h"
-#include "orw/textfile.h"
 #include "pipeline_config.h"
+#include "pretrained.h"
 
 #include <fnmatch.h>
 #include <stdlib.h>

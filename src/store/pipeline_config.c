@@ -4,7 +4,7 @@
 
 #include <string.h>
 
-#include "orw/diffusion.h"
+#include "model/diffusion.h"
 
 bool orw_is_trainer_key(const char *key) {
     return orw_is_choice("decay|min_decay|optimization_step|update_after_step|use_ema_warmup|inv_gamma|power", key);

@@ -2,7 +2,7 @@
 #ifndef ORW_STORE_PIPELINE_CONFIG_H
 #define ORW_STORE_PIPELINE_CONFIG_H
 
-#include "orw/pipeline.h"
+#include "pipeline.h"
 
 #include <jansson.h>
 

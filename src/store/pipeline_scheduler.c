@@ -1,8 +1,8 @@
 /* pipeline_scheduler.c - of a scheduler_config.json, what the network was trained on, and how it is clipped. */
 #include <string.h>
 
-#include "orw/diffusion.h"
-#include "orw/local.h"
+#include "base/local.h"
+#include "model/diffusion.h"
 #include "pipeline_config.h"
 
 /* How diffusers' samplers step: nothing that the network has learnt. A scheduler that was made from another one's

@@ -1,7 +1,7 @@
 /* pipeline_write.c - a unet2d as the folder of a pipeline of diffusers. */
-#include "orw/diffusion.h"
-#include "orw/local.h"
-#include "orw/private/blend.h"
+#include "base/local.h"
+#include "model/blend.h"
+#include "model/diffusion.h"
 #include "pipeline_config.h"
 
 #include <errno.h>

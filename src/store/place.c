@@ -7,9 +7,9 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "base/local.h"
+#include "base/redact.h"
 #include "identity.h"
-#include "orw/local.h"
-#include "orw/private/redact.h"
 
 static const char *const generations[] = {ORW_CHECKPOINT, ORW_CHECKPOINT_PREVIOUS};
 enum { GENERATIONS = sizeof generations / sizeof *generations };

@@ -1,5 +1,5 @@
 /* pretrained.c - the weights in a folder that transformers or diffusers has written. */
-#include "orw/pretrained.h"
+#include "pretrained.h"
 
 #include <dirent.h>
 #include <inttypes.h>
@@ -8,7 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "stored.h"
 
 /* Is it STEM[.VARIANT].safetensors or an index of such, with the variant before or behind its "index"? */

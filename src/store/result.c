@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/place.h"
-#include "orw/private/shared_weights.h"
+#include "model/shared_weights.h"
+#include "place.h"
 
 void orw_model_clear(orw_model *model) {
     orw_network_free_values(model->network, model->values);

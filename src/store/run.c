@@ -3,13 +3,13 @@
  * the rows before. The tables are small (a paper-length run has some megabytes), and writing is skipped when it has had
  * its share of the time. */
 #include "run.h"
-#include "orw/private/torch.h"
+#include "model/torch.h"
 
 #include <stdlib.h>
 #include <string.h>
 
 #include "h5.h"
-#include "orw/pipeline.h"
+#include "pipeline.h"
 
 static const double share = 0.005;   /* of the time since creation that may go into writing ... */
 static const double allowance = 0.2; /* ... after this many seconds of writing: short runs see every row at once */

@@ -2,7 +2,7 @@
 #ifndef ORW_STORE_RUN_H
 #define ORW_STORE_RUN_H
 
-#include "orw/store.h"
+#include "store.h"
 
 /* orw_run_file_create, with tables[count] in the file from the start. */
 orw_status orw_run_file_begin(const char *path, const orw_dictionary *provenance, const orw_config *config, int count,

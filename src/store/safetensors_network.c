@@ -1,7 +1,7 @@
 /* safetensors_network.c - a network's parameters out of a safetensors file and into one. */
 #include "stored.h"
 
-#include "orw/private/redact.h"
+#include "base/redact.h"
 
 #include <errno.h>
 #include <inttypes.h>

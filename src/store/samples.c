@@ -5,11 +5,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/data.h"
-#include "orw/local.h"
-#include "orw/private/dataset.h"
-#include "orw/private/redact.h"
-#include "orw/textfile.h"
+#include "base/local.h"
+#include "base/redact.h"
+#include "base/textfile.h"
+#include "data/data.h"
+#include "table/tabular.h"
 
 /* Every rank writes rows [first, first + count) of a data set with `shape[0]` rows. */
 typedef struct rows {

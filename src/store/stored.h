@@ -2,7 +2,7 @@
 #ifndef ORW_STORE_STORED_H
 #define ORW_STORE_STORED_H
 
-#include "orw/store.h"
+#include "store.h"
 
 #define ORW_TENSOR_RANK 8
 

@@ -1,5 +1,5 @@
 /* table.c - rows of named doubles in memory. */
-#include "orw/store.h"
+#include "store.h"
 
 #include <math.h>
 #include <stdlib.h>

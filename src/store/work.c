@@ -1,11 +1,11 @@
 /* work.c - checkpoint, run file and tables of a computation under way. */
-#include "orw/place.h"
+#include "place.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/checkpoint_slices.h"
+#include "base/local.h"
+#include "checkpoint_slices.h"
 #include "run.h"
 
 /* The code and the machine: whoever computed a result's every bit. */

@@ -12,7 +12,7 @@
  * Tiles are configured in each call and released at its end, so that nothing else need know of them. */
 #include "bfloat16.h"
 
-#include "orw/base.h"
+#include "base/base.h"
 
 #if defined(ORW_EMULATED) || defined(ORW_HAS_AMX)
 #include "pairs.h"

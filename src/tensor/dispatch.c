@@ -1,7 +1,7 @@
 /* dispatch.c - the kernels for this CPU. */
 #include "kernels.h"
 
-#include "orw/base.h"
+#include "base/base.h"
 
 static const struct orw_kernels *const table[] = {
     [ORW_ISA_PORTABLE] = &orw_kernels_portable,

@@ -1,7 +1,7 @@
 /* external.c - an operator whose arithmetic is done elsewhere. */
-#include "orw/private/external.h"
+#include "external.h"
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "tape.h"
 
 struct external {

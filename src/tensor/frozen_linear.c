@@ -1,6 +1,6 @@
 /* frozen_linear.c - the products of product.c with a matrix that is packed already: its blocks lie in the order in
  * which they are used, behind the bias. Extents are padded with zeros to multiples of ORW_BLOCK. */
-#include "orw/frozen.h"
+#include "frozen.h"
 
 #include <string.h>
 

@@ -2,7 +2,7 @@
 #ifndef ORW_TENSOR_FROZEN_PAIRED_H
 #define ORW_TENSOR_FROZEN_PAIRED_H
 
-#include "orw/frozen.h"
+#include "frozen.h"
 
 typedef struct orw_frozen_way {
     size_t (*count)(int outputs, int inputs);

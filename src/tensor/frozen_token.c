@@ -1,5 +1,5 @@
 /* frozen_token.c - norms and attention that keep nothing for a backward pass. */
-#include "orw/frozen.h"
+#include "frozen.h"
 
 #include <math.h>
 

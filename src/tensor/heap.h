@@ -3,7 +3,7 @@
 #ifndef ORW_TENSOR_HEAP_H
 #define ORW_TENSOR_HEAP_H
 
-#include "orw/base.h"
+#include "base/base.h"
 
 struct piece;
 

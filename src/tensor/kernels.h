@@ -7,7 +7,7 @@
 #ifndef ORW_TENSOR_KERNELS_H
 #define ORW_TENSOR_KERNELS_H
 
-#include "orw/tensor.h"
+#include "tensor.h"
 
 #define ORW_BLOCK   16 /* channels in one plane of a blocked image */
 #define ORW_TAPS    9

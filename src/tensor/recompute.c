@@ -1,6 +1,6 @@
 /* recompute.c - a part of a model of which nothing is kept for the backward pass but what it began with: it is run
  * again when its gradients are due (Chen et al. 2016). */
-#include "orw/recompute.h"
+#include "recompute.h"
 
 #include "tape.h"
 

@@ -1,7 +1,7 @@
 /* tape.c - tensors, their memory, and the list of operators that the backward pass walks. */
 #include "tape.h"
 
-#include "orw/recompute.h"
+#include "recompute.h"
 
 #include <stdarg.h>
 #include <stdlib.h>

@@ -13,7 +13,7 @@
 #include "heap.h"
 #include "kernels.h"
 
-#include "orw/tensor.h"
+#include "tensor.h"
 
 struct storage {
     orw_tape *tape;

@@ -3,7 +3,7 @@
  *
  * A modulation [B,nD] holds n vectors of D numbers for each sample; operators are told which of them they need, so that
  * one linear layer's result serves them all without being cut up. */
-#include "orw/private/deviation.h"
+#include "deviation.h"
 #include "tape.h"
 
 #include <string.h>

@@ -1,5 +1,5 @@
 /* types.c - the table of types: sizes, and the way to and from float32. */
-#include "orw/tensor.h"
+#include "tensor.h"
 
 #include <string.h>
 

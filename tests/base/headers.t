@@ -30,7 +30,7 @@ for header in "$ORW_ROOT"/include/orw/*.h; do
 done
 
 cat > program.cc << 'END'
-#include "orw/base.h"
+#include "base/base.h"
 int main() { return orw_edit_distance("flow", "glow") == 1 ? 0 : 1; }
 END
 sanitize=$(grep -o -e '-fsanitize=[a-z,]*' "$BUILD/flags" | head -n 1)

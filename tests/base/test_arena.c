@@ -1,6 +1,6 @@
 /* test_arena.c - the bump allocator. */
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* test_config.c - declared keys, INI files, --set, and above all what is refused. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* test_cpu.c - the choice of kernels, the second start for OpenBLAS, provenance. The program calls itself with one
  * argument, "prepare": it then runs orw_cpu_prepare and prints what came of it. */
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 #include <string.h>
 #include <unistd.h>

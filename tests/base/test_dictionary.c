@@ -1,7 +1,7 @@
 /* test_dictionary.c - a dictionary of very many keys: what is in it, in which order, and that it does not take for
  * ever. */
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 #include <string.h>
 #include <time.h>

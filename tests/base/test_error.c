@@ -1,6 +1,6 @@
 /* test_error.c - error texts, ORW_CALL and ORW_TRY, dictionaries. */
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 #include <string.h>
 

@@ -1,7 +1,7 @@
 /* test_files.c - digests, directories, files that are replaced as a whole. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 #include <string.h>
 

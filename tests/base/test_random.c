@@ -1,6 +1,6 @@
 /* test_random.c - Philox streams against published answers, and their distributions against GSL's. */
 #include "../tap.h"
-#include "orw/gsl.h"
+#include "base/gsl.h"
 
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_randist.h>

@@ -1,6 +1,6 @@
 /* test_redact.c - what is left of paths and commands in files that are shared. */
 #include "../tap.h"
-#include "orw/private/redact.h"
+#include "base/redact.h"
 
 #include <string.h>
 

@@ -6,7 +6,7 @@
 #include "../network.h"
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 static const orw_column metrics[] = {
     {"update", "", "updates made"}, {"reward", "1", "mean reward"}, {"loss", "", "mean loss"}, {NULL, NULL, NULL}};

@@ -6,8 +6,8 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
-#include "orw/store.h"
+#include "data/data.h"
+#include "store/store.h"
 
 enum { COUNT = 512 };
 

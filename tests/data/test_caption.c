@@ -1,7 +1,7 @@
 /* test_caption.c - captions there and back: tokens, text, prompts that people write, what says the same. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include <string.h>
 

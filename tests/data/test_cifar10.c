@@ -1,7 +1,7 @@
 /* test_cifar10.c - CIFAR-10's records, where they are looked for, and what is refused. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
+#include "data/data.h"
 
 #include <string.h>
 

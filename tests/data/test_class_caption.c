@@ -2,7 +2,7 @@
  * what the classes of our data sets are called. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include <string.h>
 

@@ -4,8 +4,8 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/private/columns.h"
+#include "base/local.h"
+#include "table/columns.h"
 
 enum { ROWS = 180, DRAWS = 500, ROOM = 32 };
 enum { LENGTH, TEETH, BORE, DOSE, ASH, METAL, COATED, SHIFT, COLUMNS };

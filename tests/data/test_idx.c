@@ -1,7 +1,7 @@
 /* test_idx.c - IDX files, good and bad, and the numbers that pixels become. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
+#include "data/data.h"
 
 #include <math.h>
 #include <string.h>

@@ -2,7 +2,7 @@
 #include "../jpeg.h"
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
+#include "data/data.h"
 
 #include <string.h>
 

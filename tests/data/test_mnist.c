@@ -1,7 +1,7 @@
 /* test_mnist.c - the embedded MNIST, where it is looked for, and that changed content is noticed. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
+#include "data/data.h"
 
 #include <string.h>
 

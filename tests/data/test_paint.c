@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 static orw_sprites *sprites;
 

@@ -7,9 +7,9 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
-#include "orw/local.h"
-#include "orw/resize.h"
+#include "base/local.h"
+#include "data/data.h"
+#include "data/resize.h"
 
 enum { SIZE = 16, WIDEST = 9001 };
 

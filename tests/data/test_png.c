@@ -1,7 +1,7 @@
 /* test_png.c - PNG files and contact sheets, read back by libpng's own reader. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
+#include "data/data.h"
 
 #include <png.h>
 #include <string.h>

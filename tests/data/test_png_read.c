@@ -1,7 +1,7 @@
 /* test_png_read.c - PNG files of every kind as red, green, blue and alpha; damaged and hostile ones refused. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
+#include "data/data.h"
 
 #include <png.h>
 #include <string.h>

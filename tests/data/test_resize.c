@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/data.h"
+#include "data/data.h"
 
 /* The formula that the reference values below were made from. */
 static uint8_t *pattern(int numbers) {

@@ -2,7 +2,7 @@
  * and of what is to be seen there, held-out triples never drawn, options refused. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include <math.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* test_sprites.c - the library of sprites and its table; how a sprite is scaled and put on a background. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include <math.h>
 #include <png.h>

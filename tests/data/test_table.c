@@ -4,8 +4,8 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/tabular.h"
+#include "base/local.h"
+#include "table/tabular.h"
 
 /* `settings`: KEY=VALUE, with bars between. */
 static orw_status open_file(const char *path, const char *settings, orw_dataset **set) {

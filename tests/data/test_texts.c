@@ -1,8 +1,8 @@
 /* test_texts.c - labels and captions as spreadsheets, Macs, other programs and hands save them. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
-#include "orw/textfile.h"
+#include "base/textfile.h"
+#include "data/data.h"
 
 #include <string.h>
 #include <uchar.h>

@@ -5,8 +5,8 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/private/columns.h"
+#include "base/local.h"
+#include "table/columns.h"
 
 enum { ROWS = 60, DRAWS = 300, WIDEST = 40 };
 typedef void row_maker(int i, double *x);

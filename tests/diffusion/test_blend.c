@@ -4,12 +4,12 @@
 
 #include "../model/support.h"
 #include "../tap.h"
-#include "orw/diffusion.h"
-#include "orw/flow.h"
-#include "orw/labels.h"
-#include "orw/local.h"
-#include "orw/private/blend.h"
-#include "orw/store.h"
+#include "base/local.h"
+#include "flow/flow.h"
+#include "model/blend.h"
+#include "model/diffusion.h"
+#include "model/labels.h"
+#include "store/store.h"
 
 enum { B = 5, D = 2 * 4 * 4 };
 static const char tiny[] = "kind=unet2d in_channels=2 height=4 width=4 block_out_channels=8 norm_num_groups=2 "

@@ -5,10 +5,10 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/pipeline.h"
-#include "orw/private/solver.h"
-#include "orw/textfile.h"
+#include "base/local.h"
+#include "base/textfile.h"
+#include "flow/model_solver.h"
+#include "store/pipeline.h"
 
 enum { B = 2, D = 8 * 8 * 3 };
 static const int shape[] = {B, D};

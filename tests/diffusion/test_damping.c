@@ -5,11 +5,11 @@
 
 #include "../model/support.h"
 #include "../tap.h"
-#include "orw/diffusion.h"
-#include "orw/loop.h"
-#include "orw/named.h"
-#include "orw/private/terms.h"
-#include "orw/store.h"
+#include "base/named.h"
+#include "loop/loop.h"
+#include "method/terms.h"
+#include "model/diffusion.h"
+#include "store/store.h"
 
 enum { SAMPLES = 8, NO_LIMIT = 1000000 };
 

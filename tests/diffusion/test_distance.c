@@ -1,7 +1,7 @@
 /* test_distance.c - the distance on the path does not ask a network that predicts noise where solvers do not. */
-#include "../../src/loop/finetune.h"
 #include "../model/support.h"
 #include "../tap.h"
+#include "loop/finetune.h"
 
 /* Predictions that differ by e are e / t apart. With t >= 1/24 the mean of 1 / t^2 is 24 + 23; down to the schedule's
  * end it would be 315. */

@@ -5,10 +5,10 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/diffusion.h"
-#include "orw/flow.h"
-#include "orw/local.h"
-#include "orw/pipeline.h"
+#include "base/local.h"
+#include "flow/flow.h"
+#include "model/diffusion.h"
+#include "store/pipeline.h"
 
 enum { D = 8 * 8 * 3 };
 

@@ -5,7 +5,7 @@
 
 #include "../model/support.h"
 #include "../tap.h"
-#include "orw/flow.h"
+#include "flow/flow.h"
 
 enum { D = 2 * 4 * 4, STEPS = 12 };
 

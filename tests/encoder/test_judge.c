@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "../tap.h"
-#include "orw/judge.h"
+#include "metric/judge.h"
 
 static bool near(double found, double expected) {
     return fabs(found - expected) < 1e-6;

@@ -6,10 +6,10 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/data.h"
-#include "orw/encoder.h"
-#include "orw/local.h"
-#include "orw/store.h"
+#include "base/local.h"
+#include "data/data.h"
+#include "encoder/encoder.h"
+#include "store/store.h"
 
 enum { IMAGES = 4, TEXTS = 3, T = 18, WIDEST = 24, BOTH = ORW_ENCODER_IMAGES | ORW_ENCODER_TEXTS };
 

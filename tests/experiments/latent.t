@@ -85,7 +85,7 @@ same one killed "and so does a run that is killed in either stage"
 
 {
     cat latent.conf
-    sed -n 's/^ *METHOD(\([a-z_]*\)).*/\1/p' "$ORW_ROOT/include/orw/method.h" | while read -r method; do
+    sed -n 's/^ *METHOD(\([a-z_]*\)).*/\1/p' "$ORW_ROOT/src/method/method.h" | while read -r method; do
         printf '[run.%s]\nmethod = %s\nalpha = 0.1\n' "$method" "$method"
         case $method in flow_grpo | ddpo) echo 'sampler.kind = sde' ;; esac
         [ "$method" != ddpo ] || echo 'ddpo.clip = 0.1'

@@ -4,8 +4,9 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/store.h"
+#include "base/local.h"
+#include "scenes/networks.h"
+#include "store/store.h"
 
 enum { PROMPTS = 2, COUNT = 12 };
 #define BASE "out/text_image/runs/base"

@@ -1,10 +1,10 @@
 /* test_cost.c - what the ranks divide of an update and what each repeats, from given times of the optimisers' steps. */
-#include "orw/private/cost.h"
+#include "fit/cost.h"
 
 #include "../model/support.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/loop.h"
+#include "base/local.h"
+#include "loop/loop.h"
 
 /* Ten updates with a gradient of 2 s and a step of 1 s by AdamW, of `muon` s by Muon. */
 static orw_cost cost_of(const char *hidden, const char *optimiser, double muon) {

@@ -1,7 +1,7 @@
 /* test_labels.c - the accuracy of what names an image's class: every test image counts once, on any number of ranks. */
 /* ranks: 1 2 3 */
 #include "../fixture.h"
-#include "orw/fit.h"
+#include "fit/fit.h"
 
 enum { IMAGES = 130, CLASSES = 4 };
 

@@ -3,9 +3,9 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../src/fit/muon.h"
 #include "../model/support.h"
 #include "../tap.h"
+#include "fit/muon.h"
 
 static float *floats(size_t count) {
     float *made = calloc(count, sizeof *made);

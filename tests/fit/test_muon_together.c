@@ -1,13 +1,13 @@
 /* ranks: 2 5 */
 /* test_muon_together.c - ranks that share Muon's step all end with the weights and moments of one that makes it alone.
  */
-#include "orw/fit.h"
+#include "fit/fit.h"
 
 #include <string.h>
 
 #include "../model/support.h"
 #include "../tap.h"
-#include "orw/local.h"
+#include "base/local.h"
 
 /* Two steps; comm NULL: alone. */
 static void step_twice(const orw_comm *comm, const orw_network *network, orw_optimiser *optimiser, float *values) {

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/loop.h"
+#include "loop/loop.h"
 
 enum { N = 5 };
 

@@ -3,9 +3,9 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../src/loop/finetune.h"
 #include "../tap.h"
-#include "orw/fit.h"
+#include "fit/fit.h"
+#include "loop/finetune.h"
 
 enum { ITEMS = 10, BATCH = 4, EPOCHS = 4, SAMPLES = 8 };
 

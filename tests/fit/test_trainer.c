@@ -1,19 +1,19 @@
 /* ranks: 1 3 4 */
 /* test_trainer.c - ranks that divide the optimiser end with the bits of the undivided one, and exchange checkpoints
  * with it: on one node, on two, and without shared memory. */
-#include "orw/private/trainer.h"
+#include "fit/trainer.h"
 
 #include <math.h>
 #include <string.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "../../src/parallel/comm.h"
 #include "../model/support.h"
 #include "../tap.h"
-#include "orw/latent.h"
-#include "orw/local.h"
-#include "orw/private/shared_weights.h"
+#include "base/local.h"
+#include "model/latent.h"
+#include "model/shared_weights.h"
+#include "parallel/comm.h"
 
 static const double decay = 0.7, clip = 0.5;
 

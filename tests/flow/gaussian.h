@@ -3,7 +3,7 @@
 #ifndef ORW_TESTS_FLOW_GAUSSIAN_H
 #define ORW_TESTS_FLOW_GAUSSIAN_H
 
-#include "../../src/model/network.h"
+#include "model/network.h"
 
 static double gaussian_mean = 0.8, gaussian_deviation = 0.5;
 

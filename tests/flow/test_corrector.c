@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "../tap.h"
+#include "flow/model_solver.h"
 #include "gaussian.h"
-#include "orw/private/solver.h"
 
 static orw_solver solver_of(const char *name, int steps, double shift) {
     orw_solver solver;

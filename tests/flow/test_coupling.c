@@ -5,8 +5,8 @@
 #include <time.h>
 
 #include "../tap.h"
-#include "orw/flow.h"
-#include "orw/wasserstein.h"
+#include "flow/flow.h"
+#include "metric/wasserstein.h"
 
 enum { MOST = 512 };
 

@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/flow.h"
-#include "orw/store.h"
+#include "flow/flow.h"
+#include "store/store.h"
 
 typedef struct digits {
     orw_field field;

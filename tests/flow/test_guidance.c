@@ -5,7 +5,7 @@
 
 #include "../network.h"
 #include "../tap.h"
-#include "orw/flow.h"
+#include "flow/flow.h"
 
 enum { SIDE = 8, D = SIDE * SIDE, B = 3 };
 

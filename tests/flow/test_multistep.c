@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../tap.h"
+#include "flow/flow.h"
 #include "gaussian.h"
-#include "orw/flow.h"
 
 /* The flow carries x0 to mean + deviation x0: the error of that, and the evaluations that it took. */
 static double error_of(orw_tape *tape, const char *name, int steps, int64_t *evaluations) {

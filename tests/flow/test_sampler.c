@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../tap.h"
+#include "flow/flow.h"
 #include "gaussian.h"
-#include "orw/flow.h"
 
 typedef struct drawn {
     orw_rollout rollout;

@@ -5,7 +5,7 @@
 
 #include "../network.h"
 #include "../tap.h"
-#include "orw/flow.h"
+#include "flow/flow.h"
 
 /* dx/dt = a x + c t + b in one dimension: x(1) = e^a x0 + b (e^a - 1)/a + c (e^a - 1 - a)/a^2. */
 static const double a = -1.3, b = 0.4, c = 0.9;

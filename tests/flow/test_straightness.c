@@ -6,8 +6,8 @@
 
 #include "../network.h"
 #include "../tap.h"
-#include "orw/flow.h"
-#include "orw/loop.h"
+#include "flow/flow.h"
+#include "loop/loop.h"
 
 enum { D = 2, BATCH = 128, UPDATES = 1500, COUNT = 1024, FINE = 50 };
 

@@ -13,7 +13,7 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 int LLVMFuzzerInitialize(int *argc, char ***argv);
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size);

@@ -1,5 +1,5 @@
 /* test_adapters.c - a LoRA file for a small transformer; what was read is merged into it. */
-#include "orw/store.h"
+#include "store/store.h"
 
 #include "fuzz.h"
 

@@ -1,7 +1,7 @@
 /* test_arrays.c - an HDF5 file that anyone may have written, with arrays /a and /b/l. */
 #include <hdf5.h>
 
-#include "orw/data.h"
+#include "data/data.h"
 
 #include "fuzz.h"
 

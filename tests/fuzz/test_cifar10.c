@@ -1,8 +1,9 @@
 /* test_cifar10.c - CIFAR-10 records. They are long, so an odd first byte stands for whole ones: how many, and bytes
  * that are repeated all over them. */
-#include "orw/data.h"
+#include "data/data.h"
 
 #include "fuzz.h"
+#include "scenes/scenes.h"
 
 enum { record = 3073, most_records = 5 };
 

@@ -1,6 +1,6 @@
 /* test_description.c - a network's description as lines "key=value": what is built has a description that builds it
  * again, and where it is small its forward pass runs. */
-#include "orw/model.h"
+#include "model/model.h"
 
 #include "fuzz.h"
 

@@ -1,5 +1,5 @@
 /* test_diffusers.c - config.json of diffusers: what builds a network is written and read again as the same. */
-#include "../../src/cli/diffusers.c"
+#include "cli/diffusers.c"
 
 #include "fuzz.h"
 

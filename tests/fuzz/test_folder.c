@@ -1,6 +1,6 @@
 /* test_folder.c - labels.tsv and captions.tsv of a folder of three pictures: the input up to its first byte 1, and the
  * rest. */
-#include "orw/data.h"
+#include "data/data.h"
 
 #include "fuzz.h"
 

@@ -4,7 +4,7 @@
 #include <inttypes.h>
 #include <xxhash.h>
 
-#include "orw/store.h"
+#include "store/store.h"
 
 #include "fuzz.h"
 

@@ -1,5 +1,5 @@
 /* test_idx.c - a pair of IDX files, raw or gzip: two bytes say how long the images' file is, the labels' follows. */
-#include "orw/data.h"
+#include "data/data.h"
 
 #include "fuzz.h"
 

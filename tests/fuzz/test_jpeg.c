@@ -1,5 +1,5 @@
 /* test_jpeg.c - a JPEG file. */
-#include "orw/data.h"
+#include "data/data.h"
 
 #include "fuzz.h"
 

@@ -1,5 +1,5 @@
 /* test_metadata.c - what other programs lay beside a picture: the input under each of their names in turn. */
-#include "orw/data.h"
+#include "data/data.h"
 
 #include "fuzz.h"
 

@@ -1,5 +1,5 @@
 /* test_npy.c - arrays as NumPy saves them: two bytes say how long the images' file is, the labels' follows. */
-#include "orw/data.h"
+#include "data/data.h"
 
 #include "fuzz.h"
 

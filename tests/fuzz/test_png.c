@@ -1,6 +1,6 @@
 /* test_png.c - a PNG file. With an odd first byte the check sums of its chunks are made right before it is read, or few
  * changes would come further than these. */
-#include "orw/data.h"
+#include "data/data.h"
 
 #include <zlib.h>
 

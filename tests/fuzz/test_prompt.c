@@ -1,6 +1,6 @@
 /* test_prompt.c - prompts, files of prompts, tokens, captions of classes. What is understood can be said again, and a
  * scene that is drawn for it shows it. The first byte is how many nouns are known. */
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include "fuzz.h"
 

@@ -1,5 +1,5 @@
 /* test_safetensors.c - a safetensors file: its tensors are read to their ends, its metadata build a network. */
-#include "orw/store.h"
+#include "store/store.h"
 
 #include "fuzz.h"
 

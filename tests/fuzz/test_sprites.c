@@ -1,5 +1,5 @@
 /* test_sprites.c - the table of sprites, names.tsv, beside pictures under short names: google/a.png and so on. */
-#include "orw/scene.h"
+#include "scenes/scenes.h"
 
 #include <sys/stat.h>
 

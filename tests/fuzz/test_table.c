@@ -1,5 +1,5 @@
 /* test_table.c - a table in CSV, TSV or NumPy's format, plain, with a column of classes "k", and with types. */
-#include "orw/private/columns.h"
+#include "table/columns.h"
 
 #include "fuzz.h"
 

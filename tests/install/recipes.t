@@ -9,7 +9,7 @@ for recipe in packaging/orw.def packaging/spack/package.py; do
     like "$(head -n 1 "$recipe")" "^# UNTESTED" "$recipe says that it is untested"
 done
 for recipe in packaging/spack/package.py packaging/*.eb packaging/conda/recipe.yaml packaging/conda.yml packaging/debian/control; do
-    missing=$(for module in $(sed -n 's/^MODULES *:=//p' Makefile | sed 's/ lib/ /g; s/openssl/ssl/') hdf5 sentencepiece gnuplot; do
+    missing=$(for module in $(sed -n 's/^PACKAGES *:=//p' Makefile | sed 's/ lib/ /g; s/openssl/ssl/') hdf5 sentencepiece gnuplot; do
         grep -v '^#' "$recipe" | grep -q -i -e "$module" || echo "$module"
     done)
     is "$missing" "" "$recipe names every library of the Makefile"

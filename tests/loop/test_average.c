@@ -1,7 +1,7 @@
 /* test_average.c - the moving averages of the weights, and when v_old takes one over: what the loop drew is drawn again
  * from the policy that it should have had in each round; which policies a loss sees. */
-#include "../../src/loop/baseline.h"
 #include "../fixture.h"
+#include "loop/baseline.h"
 
 enum { BATCH = 8, D = 2, ROUNDS = 7, UPDATES = 3 };
 

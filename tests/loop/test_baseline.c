@@ -4,8 +4,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../src/loop/baseline.h"
 #include "../tap.h"
+#include "loop/baseline.h"
 
 enum { COUNT = 64, UPDATES = 400 };
 static const orw_plan plan = {.batch = COUNT, .shards = 1, .per_shard = COUNT, .first = 0, .last = 1};

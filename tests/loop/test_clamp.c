@@ -1,8 +1,8 @@
 /* test_clamp.c - finetune.clamp: what the reward and the loss are given, and where it is refused. */
 /* ranks: 1 2 */
-#include "../../src/loop/finetune.h"
 #include "../fixture.h"
-#include "orw/private/terms.h"
+#include "loop/finetune.h"
+#include "method/terms.h"
 
 enum { SIDE = 4, D = SIDE * SIDE, SHARD = 4 };
 

@@ -1,10 +1,10 @@
 /* test_conditions.c - conditions from the data to the network and from the setup to reward, method and observer; a
  * share of pre-training without them; the law of t; what an observer adds to the evaluation. */
 /* ranks: 1 2 */
-#include "../../src/fit/flow_matching.h"
 #include "../fixture.h"
 #include "../network.h"
-#include "orw/private/terms.h"
+#include "fit/flow_matching.h"
+#include "method/terms.h"
 
 enum { SIDE = 8, D = SIDE * SIDE, CLASSES = 3 };
 

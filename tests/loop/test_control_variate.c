@@ -4,9 +4,9 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "../../src/loop/finetune.h"
-#include "../../src/method/methods.h"
 #include "../tap.h"
+#include "loop/finetune.h"
+#include "method/methods.h"
 
 enum { BATCHES = 40000, MOST = 12 };
 

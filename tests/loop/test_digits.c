@@ -7,7 +7,7 @@
 
 #include "../network.h"
 #include "../tap.h"
-#include "orw/loop.h"
+#include "loop/loop.h"
 
 enum { SIDE = 8, D = SIDE * SIDE, COUNT = 160, EVEN = COUNT / 2, SHARDS = 4, MOST_COLUMNS = 32 };
 

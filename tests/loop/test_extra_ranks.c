@@ -2,11 +2,11 @@
 /* ranks: 3 */
 #include <signal.h>
 
-#include "../../src/parallel/comm.h"
 #include "../fixture.h"
 #include "../network.h"
-#include "orw/local.h"
-#include "orw/private/ranks.h"
+#include "base/local.h"
+#include "loop/ranks.h"
+#include "parallel/comm.h"
 
 enum { D = 16, CLASSES = 3 };
 static const char *const settings[] = {"parallel.shards=2", "parallel.piece=2",   "finetune.batch=10",

@@ -3,8 +3,8 @@
 #include <signal.h>
 #include <unistd.h>
 
-#include "../../src/loop/finetune.h"
 #include "../fixture.h"
+#include "loop/finetune.h"
 
 /* r = first coordinate; from call `fail_at` on (-1: never) something goes wrong. */
 typedef struct test_reward {

@@ -1,7 +1,7 @@
 /* test_minibatch.c - finetune.minibatch: the choice by weight is unbiased, and the loop ends where it does without. */
 /* ranks: 1 2 */
-#include "../../src/loop/minibatch.h"
 #include "../fixture.h"
+#include "loop/minibatch.h"
 
 static const char *const settings[] = {
     "parallel.shards=2",  "finetune.batch=256",        "finetune.rounds=60",   "finetune.updates_per_round=16",

@@ -1,8 +1,8 @@
 /* ranks: 1 2 */
 /* test_own_method.c - a user's method follows the targets as orw does, or is refused; and it logs its own columns. */
-#include "../../src/method/methods.h"
 #include "../fixture.h"
-#include "orw/local.h"
+#include "base/local.h"
+#include "method/methods.h"
 
 static const char *const settings[] = {"parallel.shards=2",
                                        "finetune.batch=40",

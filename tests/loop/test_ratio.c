@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "../../src/loop/finetune.h"
-#include "../../src/model/network.h"
 #include "../tap.h"
+#include "loop/finetune.h"
+#include "model/network.h"
 
 enum { COUNT = 256, WIDTH = 3, POINTS = 64 };
 

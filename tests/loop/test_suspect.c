@@ -4,8 +4,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "../../src/loop/finetune.h"
 #include "../tap.h"
+#include "loop/finetune.h"
 
 enum { COUNT = 100, MOST = 16 };
 

@@ -1,7 +1,7 @@
 /* test_target.c - the weights of weight.best_of against their definition, on rewards whose ranks are known. */
-#include "../../src/loop/target.h"
 #include "../fixture.h"
-#include "orw/local.h"
+#include "base/local.h"
+#include "loop/target.h"
 
 enum { BATCH = 400, N = 16 };
 static const char *const settings[] = {"weight.best_of=16", NULL};

@@ -6,9 +6,9 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../src/loop/finetune.h"
 #include "../tap.h"
-#include "orw/private/terms.h"
+#include "loop/finetune.h"
+#include "method/terms.h"
 
 static const orw_option *const tables[] = {orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_solver_options, NULL};
 enum { COUNT = 12, WIDTH = 2, NUMBERS = COUNT * WIDTH };

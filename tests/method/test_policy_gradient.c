@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/loop.h"
-#include "orw/private/terms.h"
+#include "loop/loop.h"
+#include "method/terms.h"
 
 static const orw_option *const tables[] = {orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_solver_options, NULL};
 

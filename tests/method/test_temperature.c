@@ -2,9 +2,9 @@
 #include <float.h>
 #include <math.h>
 
-#include "../../src/method/methods.h"
 #include "../tap.h"
-#include "orw/metric.h"
+#include "method/methods.h"
+#include "metric/metric.h"
 
 enum { N = 64 };
 static double reward[N];

@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/method.h"
+#include "method/method.h"
 
 static const orw_option *const tables[] = {orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_solver_options, NULL};
 

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/frechet.h"
-#include "orw/wasserstein.h"
+#include "metric/frechet.h"
+#include "metric/wasserstein.h"
 
 enum { PLANE = 2, MANY = 400, WIDE = 24, FEW = 6 };
 

@@ -1,11 +1,11 @@
 /* test_metric.c - metrics against values worked out by hand. */
-#include "orw/metric.h"
+#include "metric/metric.h"
 
 #include <gsl/gsl_cdf.h>
 #include <math.h>
 
 #include "../tap.h"
-#include "orw/metrics.h"
+#include "metric/metrics.h"
 
 static bool near(double found, double expected) {
     if (fabs(found - expected) <= 1e-9 * fmax(1, fabs(expected))) return true;

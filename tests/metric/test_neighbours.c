@@ -1,8 +1,8 @@
 /* test_neighbours.c - the balls of the metric precision, on clouds whose neighbours can be counted. */
 #include <math.h>
 
-#include "../../src/metric/neighbours.h"
 #include "../tap.h"
+#include "metric/neighbours.h"
 
 enum { POINTS = 6 };
 

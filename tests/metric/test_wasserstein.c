@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/wasserstein.h"
+#include "metric/wasserstein.h"
 
 enum { MANY = 4000, FEW = 6, PLANE = 2 };
 

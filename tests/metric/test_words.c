@@ -1,6 +1,6 @@
 /* test_words.c - words of a prompt, and colours of pictures whose middle and surround are known. */
-#include "../../src/metric/words.h"
 #include "../tap.h"
+#include "metric/words.h"
 
 enum { SIDE = 8, RED = 0xd02020, CRIMSON = 0xc01030, BLUE = 0x2030c0, BROWN = 0x804010, WHITE = 0xf0f0f0 };
 enum { BLACK = 0x101010, GREY = 0x808080, GREEN = 0x40a030 };

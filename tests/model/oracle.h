@@ -4,7 +4,7 @@
 #ifndef ORW_TESTS_MODEL_ORACLE_H
 #define ORW_TESTS_MODEL_ORACLE_H
 
-#include "orw/model.h"
+#include "model/model.h"
 
 #include <math.h>
 #include <stdlib.h>

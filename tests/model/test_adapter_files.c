@@ -2,7 +2,7 @@
  * names, with alpha in each place where it may stand. The strength is right, or the file is refused. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 #include "support.h"
 
 #include <jansson.h>

@@ -2,7 +2,7 @@
  * weights, files go out and come back, and what does not belong is refused. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 #include "support.h"
 
 #include <math.h>

@@ -1,7 +1,7 @@
 /* test_decoder.c - an image of 512 x 512 is decoded in memory for three and a half planes of the largest layer, in
  * bands of rows; the same image comes out in one band, which takes more. */
-#include "../../src/model/vae/decoder.h"
 #include "../tap.h"
+#include "model/vae/decoder.h"
 #include "support.h"
 
 #include <math.h>

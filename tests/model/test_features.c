@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
 
 enum { SIDE = 8, COUNT = 3, D = SIDE * SIDE * 3, CLASSES = 4, WIDTH = 16 };
 
@@ -53,13 +53,13 @@ int main(void) {
     orw_stream_normals(&stream, x, COUNT * D);
     orw_tape_create(&tape);
     ok(orw_classifier_width(network) == WIDTH, "as many features as channels of the last stage");
-    ok(orw_classifier_features(network, tape, values, COUNT, x, features) == ORW_OK, "features are found");
+    ok(orw_network_features(network, tape, values, COUNT, x, features) == ORW_OK, "features are found");
     ok(orw_classify(network, values, tape, COUNT, x, said) == ORW_OK, "so are probabilities");
     ok(disagreement(network, values, features, said) < 1e-5, "the last layer of the features gives the probabilities");
     ok(features[0] != features[WIDTH], "different images have different features");
     if (other) {
         ok(orw_classifier_width(other) == 0, "other networks have none");
-        ok(orw_classifier_features(other, tape, values, COUNT, x, features) == ORW_ERR_INTERNAL &&
+        ok(orw_network_features(other, tape, values, COUNT, x, features) == ORW_ERR_INTERNAL &&
                strstr(orw_error_text(), "mlp"),
            "and say so: %s", orw_error_text());
     }

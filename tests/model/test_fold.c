@@ -2,9 +2,9 @@
 #include <math.h>
 
 #include "../tap.h"
-#include "orw/flow.h"
-#include "orw/local.h"
-#include "orw/private/fold.h"
+#include "base/local.h"
+#include "flow/flow.h"
+#include "model/fold.h"
 #include "support.h"
 
 enum { B = 11, MOST = B * 16 };

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/parallel.h"
+#include "parallel/parallel.h"
 
 static void check_plan(const orw_comm *comm) {
     orw_plan plan;

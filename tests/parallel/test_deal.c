@@ -1,6 +1,6 @@
 /* ranks: 1 3 */
 /* test_deal.c - pieces go to whichever rank is free, each once; a failure ends the dealing. */
-#include "orw/parallel.h"
+#include "parallel/parallel.h"
 
 #include <math.h>
 #include <pthread.h>

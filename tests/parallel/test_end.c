@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/parallel.h"
+#include "parallel/parallel.h"
 
 static orw_status fail_as(const orw_comm *comm, const char *mode) {
     int rank = orw_comm_rank(comm);

@@ -3,10 +3,10 @@
 /* ranks: 1 4 */
 #include <sys/resource.h>
 
-#include "../../src/parallel/comm.h"
 #include "../tap.h"
-#include "orw/private/pool.h"
-#include "orw/private/schedule.h"
+#include "parallel/comm.h"
+#include "parallel/pool.h"
+#include "parallel/schedule.h"
 
 enum { BATCH = 12, WIDTH = 5, PIECE = 4 };
 

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/parallel.h"
+#include "parallel/parallel.h"
 
 /* Numbers over many magnitudes and both signs: any other order of summation gives other bits. */
 static void contribution(int shard, size_t length, float *x) {

@@ -1,7 +1,7 @@
 /* ranks: 1 2 3 */
 /* test_share.c - memory that a node's processes have in common: one fills it, all read it, and it is there once. */
 #include "../tap.h"
-#include "orw/parallel.h"
+#include "parallel/parallel.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/parallel.h"
+#include "parallel/parallel.h"
 
 static struct { uint64_t bytes, messages, others; } sent;
 

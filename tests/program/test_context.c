@@ -2,8 +2,9 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/experiment.h"
-#include "orw/private/driver.h"
+#include "program/driver.h"
+#include "program/experiment.h"
+#include "scenes/scenes.h"
 
 static const char settings[] =
     "[pretrain]\nupdates = 2\nbatch = 4\n"

@@ -1,6 +1,6 @@
 /* adapters.c - for make.sh: writes the smallest transformer, and adapters of it with an alpha that is not their rank.
  */
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <stdlib.h>
 

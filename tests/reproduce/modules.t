@@ -5,6 +5,6 @@ is "$("$ORW_ROOT/scripts/dev/modules.sh" "$BUILD" 2>&1)" "" "scripts/dev/modules
 
 cp -rs "$BUILD/obj" .
 ln -sf "$BUILD/obj/src/loop/finetune.o" obj/src/method/orw.o
-like "$("$ORW_ROOT/scripts/dev/modules.sh" "$PWD" 2>&1)" "src/method/orw.c uses orw_finetune_open: module loop comes after method" \
+like "$("$ORW_ROOT/scripts/dev/modules.sh" "$PWD" 2>&1)" "src/method/orw.c calls orw_finetune_open: module loop comes after method" \
     "a call into a later module is found without any include"
 done_testing

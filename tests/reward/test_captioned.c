@@ -4,7 +4,8 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
+#include "scenes/networks.h"
 
 enum { SIZE = 8, D = SIZE * SIZE * 3, COUNT = 6, NOUNS = 3, FEATURES = 5 };
 
@@ -125,7 +126,7 @@ static void test_features(orw_tape *tape) {
     const orw_parameter *weight = parameter(network, "image.out.weight");
     memset(values + weight->offset, 0, weight->count * sizeof *values);
     memcpy(values + parameter(network, "image.out.bias")->offset, bias, sizeof bias);
-    bool good = orw_detector_features(network, tape, values, COUNT, x, features) == ORW_OK;
+    bool good = orw_network_features(network, tape, values, COUNT, x, features) == ORW_OK;
     for (int k = 0; k < COUNT * FEATURES; k++) {
         double b = (double)bias[k % FEATURES];
         worst = fmax(worst, fabs(b / (1 + exp(-b)) - (double)features[k]));

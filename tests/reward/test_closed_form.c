@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
 
 static orw_status refuse(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward) {
     (void)self, (void)tape, (void)samples, (void)reward;

@@ -1,9 +1,9 @@
 /* test_column_names.c - rewards of two experiments in one process each find their own names in ORW_COLUMNS. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/private/context.h"
-#include "orw/reward.h"
+#include "base/context.h"
+#include "base/local.h"
+#include "reward/reward.h"
 
 /* Answers one sample with the length of the variable. */
 static const char script[] = "$| = 1; read STDIN, $_, 48; print pack 'Vf<', 1, length $ENV{ORW_COLUMNS}; <STDIN>";

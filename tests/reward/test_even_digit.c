@@ -4,7 +4,7 @@
 
 #include "../network.h"
 #include "../tap.h"
-#include "orw/reward.h"
+#include "reward/reward.h"
 
 enum { COUNT = 5, H = 8, W = 8, CLASSES = 10 };
 

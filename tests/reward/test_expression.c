@@ -2,8 +2,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../src/reward/expression.h"
 #include "../tap.h"
+#include "reward/expression.h"
 
 enum { D = 4, COUNT = 3 };
 

@@ -6,8 +6,8 @@
 
 #include "../jpeg.h"
 #include "../tap.h"
-#include "orw/data.h"
-#include "orw/reward.h"
+#include "data/data.h"
+#include "reward/reward.h"
 
 enum { side = 32, most = side * side * 3 };
 

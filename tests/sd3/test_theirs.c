@@ -12,10 +12,10 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/flow.h"
-#include "orw/store.h"
+#include "flow/flow.h"
+#include "store/store.h"
 
-#include "../../src/model/vae/decoder.h"
+#include "model/vae/decoder.h"
 
 typedef struct array {
     int rank;

@@ -3,7 +3,7 @@
  * be written. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <string.h>
 

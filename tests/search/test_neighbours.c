@@ -2,11 +2,11 @@
 #include <math.h>
 #include <string.h>
 
-#include "../../src/search/screen.h"
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/private/columns.h"
+#include "base/local.h"
+#include "search/screen.h"
+#include "table/columns.h"
 
 enum { ROWS = 60, KINDS = 20, WIDTH = 5, FEATURES = KINDS + WIDTH - 1, MUTANTS = 300 };
 

@@ -2,10 +2,10 @@
  * candidates that lie apart. */
 #include <math.h>
 
-#include "../../src/search/gaussian_process.h"
-#include "../../src/search/screen.h"
 #include "../tap.h"
-#include "orw/local.h"
+#include "base/local.h"
+#include "search/gaussian_process.h"
+#include "search/screen.h"
 
 static orw_columns *line;
 

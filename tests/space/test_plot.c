@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/private/dataset.h"
-#include "orw/private/space.h"
+#include "base/local.h"
+#include "space/space.h"
+#include "table/tabular.h"
 
 enum { BLUE = 0x0072b2, ORANGE = 0xd55e00, PAPER = 0xf0f0f0 };
 

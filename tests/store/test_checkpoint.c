@@ -9,7 +9,7 @@
 #include "../scratch.h"
 #include "../tap.h"
 #include "files.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 static const orw_column columns[] = {
     {"update", "", "number of updates"}, {"reward", "1", "mean reward"}, {NULL, NULL, NULL}};

@@ -8,7 +8,7 @@
 #include "../scratch.h"
 #include "../tap.h"
 #include "files.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 static orw_status save(const char *directory, int64_t step) {
     orw_checkpoint *checkpoint = NULL;

@@ -8,7 +8,7 @@
 #include "../network.h"
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 /* What is saved and read: state 1 or 2. */
 typedef struct kind {

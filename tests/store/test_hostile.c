@@ -6,9 +6,9 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "../../src/store/h5.h"
 #include "../scratch.h"
 #include "../tap.h"
+#include "store/h5.h"
 
 static char path[PATH_MAX];
 

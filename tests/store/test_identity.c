@@ -1,7 +1,7 @@
 /* test_identity.c - the identity of a checkpoint, by itself, and how two of them differ. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -6,7 +6,7 @@
 #include "../scratch.h"
 #include "../tap.h"
 #include "files.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 static void check_damage(const char *path) {
     size_t count;

@@ -1,7 +1,7 @@
 /* test_opened.c - a file that another program holds open for writing, or held when it was killed, is read as it is. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <fcntl.h>
 #include <signal.h>

@@ -9,7 +9,7 @@
 #include "../scratch.h"
 #include "../tap.h"
 #include "files.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 static const orw_column metrics[] = {{"update", "", "updates done"},
                                      {"reward.mean", "1", "mean reward \xce\xbc of the batch"},

@@ -2,7 +2,7 @@
  * names the file and what is wrong, and no cut or changed byte of a good file crashes the parser. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <math.h>
 #include <string.h>

@@ -7,7 +7,7 @@
 #include "../scratch.h"
 #include "../tap.h"
 #include "files.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 enum { BATCH = 12, SHARDS = 6, H = 3, W = 5, C = 2, D = H * W * C };
 

@@ -2,7 +2,7 @@
  * an index that its files contradict is refused in one line. */
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/store.h"
+#include "store/store.h"
 
 #include <math.h>
 #include <string.h>

@@ -4,8 +4,8 @@
 #define ORW_TESTS_TENSOR_EMULATED_H
 
 #define ORW_EMULATED
-#include "../../src/tensor/amx.c"
-#include "../../src/tensor/bfloat16.c"
+#include "tensor/amx.c"
+#include "tensor/bfloat16.c"
 
 /* From now on bfloat16's products are theirs in this process; false: operands are packed in other vectors here. */
 static inline bool emulate(bool tiles) {

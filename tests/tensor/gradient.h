@@ -6,8 +6,8 @@
 #define ORW_TESTS_TENSOR_GRADIENT_H
 
 #include "../tap.h"
-#include "orw/base.h"
-#include "orw/tensor.h"
+#include "base/base.h"
+#include "tensor/tensor.h"
 
 #include <math.h>
 #include <string.h>

@@ -4,7 +4,7 @@
 #define ORW_TESTS_TENSOR_KERNELS_H
 
 #include "../tap.h"
-#include "orw/base.h"
+#include "base/base.h"
 
 #include <string.h>
 #include <sys/wait.h>

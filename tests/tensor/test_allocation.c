@@ -2,8 +2,8 @@
  * for any. Allocations are counted by taking malloc's place, which only glibc without a sanitizer permits. */
 #include "../network.h"
 #include "../tap.h"
-#include "orw/flow.h"
-#include "orw/model.h"
+#include "flow/flow.h"
+#include "model/model.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,7 +1,7 @@
 /* test_forget.c - results that are not kept but made again in the backward pass: the same gradients, to the bit, in
  * less memory; and memory of any size that serves any other. */
 #include "../tap.h"
-#include "orw/recompute.h"
+#include "tensor/recompute.h"
 
 #include <string.h>
 

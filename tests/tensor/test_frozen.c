@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "orw/frozen.h"
+#include "tensor/frozen.h"
 
 static void check(orw_tape *tape, int rows, int N, int K) {
     orw_stream stream = orw_stream_open(1, ORW_PURPOSE_TEST, 0, 0);

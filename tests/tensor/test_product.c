@@ -3,7 +3,7 @@
  * many there are. */
 #include "../tap.h"
 #include "kernels.h"
-#include "orw/tensor.h"
+#include "tensor/tensor.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -1,6 +1,6 @@
 /* test_recompute.c - a part that is run again in the backward pass: values and gradients to the bit, in less memory. */
 #include "../tap.h"
-#include "orw/recompute.h"
+#include "tensor/recompute.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,7 +2,7 @@
  * float32; and both against a plain sum, where the matrix is large enough to be multiplied in panels. */
 #include "../tap.h"
 #include "kernels.h"
-#include "orw/tensor.h"
+#include "tensor/tensor.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -1,7 +1,7 @@
 /* test_types.c - the table of types: float32 as it is, bfloat16 to the nearest with ties to even, against the
  * definition of a rounding in double. */
 #include "../tap.h"
-#include "orw/tensor.h"
+#include "tensor/tensor.h"
 
 #include <math.h>
 #include <string.h>

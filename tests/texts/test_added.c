@@ -5,9 +5,9 @@
 
 #include "../scratch.h"
 #include "../tap.h"
-#include "orw/local.h"
-#include "orw/store.h"
-#include "orw/tokenizer.h"
+#include "base/local.h"
+#include "encoder/tokenizer.h"
+#include "store/store.h"
 
 enum { T = 77 };
 

@@ -2,10 +2,10 @@
  * against transformers on flan-t5-small where that is among the data (make.py). */
 /* ranks: 1 3 */
 #include "../tap.h"
-#include "orw/named.h"
-#include "orw/prompts.h"
-#include "orw/store.h"
-#include "orw/tokenizer.h"
+#include "base/named.h"
+#include "encoder/prompts.h"
+#include "encoder/tokenizer.h"
+#include "store/store.h"
 
 #include <math.h>
 #include <string.h>

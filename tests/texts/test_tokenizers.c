@@ -1,9 +1,9 @@
 /* test_tokenizers.c - the tokens of a thousand varied texts are transformers' (make.py), by tiny tokenizers in every
  * form of files, and by the real ones where they are among the data. */
 #include "../tap.h"
-#include "orw/named.h"
-#include "orw/store.h"
-#include "orw/tokenizer.h"
+#include "base/named.h"
+#include "encoder/tokenizer.h"
+#include "store/store.h"
 
 #include <jansson.h>
 #include <string.h>

@@ -32,7 +32,7 @@ def as_images(samples: NDArray[float32], kind: str) -> Any:
 
 
 def as_printed(value: float) -> float:
-    """The decimal number that a CSV file has for a float32 (src/data/table/write.c)."""
+    """The decimal number that a CSV file has for a float32 (src/table/write.c)."""
     if not math.isfinite(value) or (value.is_integer() and abs(value) < 1e15):
         return value
     candidates = (float(f"{value:.{digits}g}") for digits in range(6, 10))
@@ -51,7 +51,7 @@ def as_spelt(values: list[float], spellings: dict[str, str]) -> list[Any]:
 
 
 def as_frame(rows: NDArray[float32], columns: dict[str, Any]) -> DataFrame:
-    """Rows [N, D] with the names and values of the exported file. `columns` is their description (src/data/table/columns.c)."""
+    """Rows [N, D] with the names and values of the exported file. `columns` is their description (src/table/columns.c)."""
     import numpy as np
     import pandas as pd
 

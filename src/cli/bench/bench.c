@@ -1,7 +1,7 @@
 /* bench.c - `orw bench`: what is measured, and which of it is asked for. */
 #include "bench.h"
 
-#include "orw/tensor.h"
+#include "tensor/tensor.h"
 
 #include <regex.h>
 #include <stdlib.h>

@@ -2,8 +2,8 @@
 #ifndef ORW_CLI_BENCH_H
 #define ORW_CLI_BENCH_H
 
-#include "orw/parallel.h"
-#include "orw/tensor.h"
+#include "parallel/parallel.h"
+#include "tensor/tensor.h"
 
 typedef struct orw_bench {
     const orw_comm *comm;

@@ -2,7 +2,7 @@
 #include <stdlib.h>
 
 #include "bench.h"
-#include "orw/encoder.h"
+#include "encoder/encoder.h"
 
 enum { SIDE = 32, CHANNELS = 3 };
 

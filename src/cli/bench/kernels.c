@@ -1,7 +1,7 @@
 /* kernels.c - `orw bench`: GEMM and the operators that carry the models, at the models' shapes. */
 #include "bench.h"
 
-#include "orw/tensor.h"
+#include "tensor/tensor.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -2,8 +2,8 @@
  * networks, split by phase as the run's own timing table tells it. */
 #include "bench.h"
 
-#include "orw/latent.h"
-#include "orw/program.h"
+#include "model/latent.h"
+#include "program/program.h"
 
 #include <errno.h>
 #include <ftw.h>

@@ -1,8 +1,8 @@
 /* models.c - `orw bench`: whole networks, in images per second and in memory. */
 #include "bench.h"
 
-#include "orw/flow.h"
-#include "orw/loop.h"
+#include "flow/flow.h"
+#include "loop/loop.h"
 
 #include <stdlib.h>
 #include <string.h>

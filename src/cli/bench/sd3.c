@@ -2,8 +2,8 @@
  * numbers. Gigabytes, so only where the filter asks for it. */
 #include "bench.h"
 
-#include "orw/flow.h"
-#include "orw/loop.h"
+#include "flow/flow.h"
+#include "loop/loop.h"
 
 #include <math.h>
 #include <stdlib.h>

@@ -3,8 +3,8 @@
  * data's makers measured against float64. */
 #include "parity.h"
 #include "../cli.h"
-#include "orw/diffusion.h"
-#include "orw/loop.h"
+#include "loop/loop.h"
+#include "model/diffusion.h"
 
 #include <math.h>
 #include <stdlib.h>

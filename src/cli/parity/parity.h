@@ -3,8 +3,8 @@
 #ifndef ORW_CLI_PARITY_H
 #define ORW_CLI_PARITY_H
 
-#include "orw/flow.h"
-#include "orw/store.h"
+#include "flow/flow.h"
+#include "store/store.h"
 
 /* Images are turned into NHWC when they are read. B samples of D numbers. Memory belongs to the arena. */
 typedef struct reference {

@@ -1,8 +1,8 @@
 /* reference.c - reading a folder of reference data, every shape checked before a byte is read. */
 #include "parity.h"
 
-#include "orw/named.h"
-#include "orw/pipeline.h"
+#include "base/named.h"
+#include "store/pipeline.h"
 
 #include <limits.h>
 #include <stdlib.h>

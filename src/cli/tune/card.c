@@ -6,12 +6,12 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/named.h"
-#include "orw/pipeline.h"
-#include "orw/private/blend.h"
-#include "orw/private/downloads.h"
-#include "orw/private/redact.h"
-#include "orw/textfile.h"
+#include "base/downloads.h"
+#include "base/named.h"
+#include "base/redact.h"
+#include "base/textfile.h"
+#include "model/blend.h"
+#include "store/pipeline.h"
 
 #define CARD_END "\n<!-- orw tune rewrites what is above this line, and keeps what you add below. -->\n"
 

@@ -2,7 +2,7 @@
 #ifndef ORW_CLI_TUNE_CARD_H
 #define ORW_CLI_TUNE_CARD_H
 
-#include "orw/model.h"
+#include "model/model.h"
 #include "tune.h"
 
 /* What the card describes. All is borrowed. */

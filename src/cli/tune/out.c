@@ -7,8 +7,8 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "orw/home.h"
-#include "orw/textfile.h"
+#include "base/home.h"
+#include "base/textfile.h"
 #include "tune.h"
 
 /* ---------------------------------------------------------------- locks ----------------------------------------- */

@@ -3,10 +3,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/private/copy.h"
-#include "orw/private/driver.h"
-#include "orw/private/shell.h"
-#include "orw/private/torch.h"
+#include "base/shell.h"
+#include "model/torch.h"
+#include "program/driver.h"
+#include "store/copy.h"
 #include "tune.h"
 
 #define RUN_ORW(run, ...) orw_jobs_capture((const char *const[]){(run)->orw, __VA_ARGS__, NULL}, NULL)

@@ -4,11 +4,11 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/shell.h"
+#include "base/textfile.h"
 #include "card.h"
-#include "orw/private/driver.h"
-#include "orw/private/shell.h"
-#include "orw/store.h"
-#include "orw/textfile.h"
+#include "program/driver.h"
+#include "store/store.h"
 
 static const char *const folders[] = {"unet", "scheduler", ""};
 static const char *const files[] = {"unet/diffusion_pytorch_model.safetensors", "unet/config.json",

@@ -4,13 +4,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/home.h"
-#include "orw/judge.h"
-#include "orw/metric.h"
-#include "orw/named.h"
-#include "orw/private/driver.h"
-#include "orw/store.h"
+#include "base/home.h"
+#include "base/named.h"
+#include "metric/judge.h"
+#include "metric/metric.h"
+#include "program/driver.h"
 #include "selection.h"
+#include "store/store.h"
 
 enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128, FEWEST_SELECTED = 24 }; /* samples that say something */
 

@@ -5,8 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/diffusion.h"
-#include "orw/flow.h"
+#include "flow/flow.h"
+#include "model/diffusion.h"
 #include "tune.h"
 
 enum { POINTS = 16 };

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/config_lines.h"
-#include "orw/latent.h"
-#include "orw/store.h"
+#include "base/config_lines.h"
+#include "model/latent.h"
+#include "store/store.h"
 
 static const char *value_of(const tune_settings *settings, const char *key) {
     const char *value = orw_dictionary_get(settings->keys, key);

@@ -2,7 +2,7 @@
 #ifndef ORW_CLI_TUNE_SCHEMA_H
 #define ORW_CLI_TUNE_SCHEMA_H
 
-#include "orw/private/columns.h"
+#include "table/columns.h"
 #include "tune.h"
 
 /* Adds the user's corrections in that file to data.types. The caller clears them. */

@@ -1,7 +1,7 @@
 /* sd3.c - the keys of `orw tune` for an imported Stable Diffusion 3, which has a driver of its own. */
 #include <string.h>
 
-#include "orw/home.h"
+#include "base/home.h"
 #include "tune.h"
 
 /* The names are those that `orw import` gives. */

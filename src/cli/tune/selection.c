@@ -5,9 +5,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/data.h"
-#include "orw/private/dataset.h"
-#include "orw/store.h"
+#include "data/data.h"
+#include "store/store.h"
+#include "table/tabular.h"
 
 enum { FEWEST = 8 }; /* effective samples that give a variance */
 

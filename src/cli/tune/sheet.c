@@ -2,8 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/private/space.h"
-#include "orw/store.h"
+#include "space/space.h"
+#include "store/store.h"
 #include "tune.h"
 
 enum { COLUMNS = 16, ARRAY_COLUMNS = 9, MOST_ROWS = 3, SCALE = 2, GAP = 1, LABEL_ROWS = 7, MARGIN = 2 };

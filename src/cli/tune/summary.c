@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../table.h"
-#include "orw/store.h"
 #include "selection.h"
+#include "store/store.h"
 
 /* The finite rewards of a samples file, in ascending order. */
 typedef struct rewards {

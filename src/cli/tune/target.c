@@ -3,7 +3,7 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "orw/home.h"
+#include "base/home.h"
 #include "tune.h"
 
 static bool has_any(const orw_dictionary *given, const char *keys) {

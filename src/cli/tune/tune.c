@@ -7,12 +7,12 @@
 #include <sys/prctl.h>
 #include <unistd.h>
 
-#include "orw/private/allocation.h"
-#include "orw/private/driver.h"
-#include "orw/private/job_table.h"
-#include "orw/private/shell.h"
-#include "orw/store.h"
+#include "base/shell.h"
+#include "parallel/allocation.h"
+#include "program/driver.h"
+#include "program/job_table.h"
 #include "schema.h"
+#include "store/store.h"
 #include "tune.h"
 
 static const char usage[] =

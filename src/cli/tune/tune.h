@@ -3,9 +3,9 @@
 #define ORW_CLI_TUNE_H
 
 #include "../cli.h"
-#include "orw/local.h"
-#include "orw/private/call_limit.h"
-#include "orw/private/cost.h"
+#include "base/local.h"
+#include "fit/cost.h"
+#include "loop/call_limit.h"
 
 #define TUNE_HEADING  "# `orw tune` writes this file"    /* begins tune.conf */
 #define TUNE_LOCK     ".tune.lock"                       /* in --out; orw.tune takes it too */

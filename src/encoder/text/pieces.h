@@ -2,7 +2,7 @@
 #ifndef ORW_ENCODER_PIECES_H
 #define ORW_ENCODER_PIECES_H
 
-#include "orw/base.h"
+#include "base/base.h"
 
 #ifdef __cplusplus
 extern "C" {

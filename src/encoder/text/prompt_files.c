@@ -1,13 +1,13 @@
 /* prompt_files.c - a file of prompts, and where the encoders lie that read them. */
-#include "orw/prompts.h"
+#include "encoder/prompts.h"
 
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/named.h"
-#include "orw/store.h"
-#include "orw/textfile.h"
+#include "base/named.h"
+#include "base/textfile.h"
+#include "store/store.h"
 
 enum { MOST_BYTES = 64 << 20 };
 

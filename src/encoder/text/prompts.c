@@ -2,15 +2,15 @@
  *
  *     77 tokens     CLIP-L | CLIP-G | zeros        pooled: CLIP-L | CLIP-G
  *     T5's tokens   T5, or zeros */
-#include "orw/prompts.h"
+#include "encoder/prompts.h"
 
 #include <inttypes.h>
 #include <jansson.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/store.h"
-#include "orw/tokenizer.h"
+#include "encoder/tokenizer.h"
+#include "store/store.h"
 
 enum { CLIP_L, CLIP_G, T5, PUBLISHED_WIDTH = 4096, PATH = ORW_OUTPUT + 32 };
 

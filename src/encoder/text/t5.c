@@ -1,7 +1,7 @@
 /* t5.c - the encoder of T5 (Raffel et al. 2020), forward only. Stable Diffusion 3's has 4.8 billion numbers and runs
  * once, so all texts pass half a layer before the next half is read: 0.5 GB in memory instead of 19. */
-#include "orw/pretrained.h"
-#include "orw/prompts.h"
+#include "encoder/prompts.h"
+#include "store/pretrained.h"
 
 #include <jansson.h>
 #include <math.h>

@@ -5,7 +5,7 @@
 #include <string.h>
 #include <utf8proc.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 
 enum { LONGEST_TEXT = 1 << 15 }; /* bytes that are looked at: far more than any model's tokens hold */
 enum { SPARE_ROWS = 128 };       /* tables of tokens are rounded up: T5 has 32,128 rows for 32,100 */

@@ -1,10 +1,10 @@
 /* tokenizer.h - private: the parts of a tokenizer. */
-#ifndef ORW_ENCODER_TOKENIZER_H
-#define ORW_ENCODER_TOKENIZER_H
+#ifndef ORW_ENCODER_TEXT_TOKENIZER_H
+#define ORW_ENCODER_TEXT_TOKENIZER_H
 
 #include <jansson.h>
 
-#include "orw/tokenizer.h"
+#include "encoder/tokenizer.h"
 #include "pieces.h"
 
 struct orw_tokenizer {

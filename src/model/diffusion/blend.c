@@ -1,9 +1,9 @@
-/* blend.c - a network that carries its reference, and their blended velocity (orw/private/blend.h). */
+/* blend.c - a network that carries its reference, and their blended velocity (model/blend.h). */
 #include <math.h>
 #include <string.h>
 
 #include "../network.h"
-#include "orw/diffusion.h"
+#include "model/diffusion.h"
 
 orw_status orw_blend_add_reference(orw_network *network, const orw_dictionary *given) {
     if (!orw_dictionary_get(given, ORW_BLEND_KEY)) return ORW_OK;

@@ -1,8 +1,8 @@
 /* blend_policy.c - from a base model to the blended network that is fine-tuned, and questions about it. */
-#include "orw/private/blend.h"
+#include "model/blend.h"
 
 #include "../network.h"
-#include "orw/local.h"
+#include "base/local.h"
 
 double orw_network_blend_until(const orw_network *network) {
     return network->blend_until;

@@ -1,5 +1,5 @@
 /* scale.c - a number for each sample, applied to all its pixels. */
-#include "orw/diffusion.h"
+#include "model/diffusion.h"
 #include "unet2d.h"
 
 orw_tensor *orw_broadcast_samples(orw_tape *tape, const orw_tensor *x, const float *value) {

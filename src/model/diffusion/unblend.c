@@ -9,8 +9,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/local.h"
-#include "orw/private/blend.h"
+#include "base/local.h"
+#include "model/blend.h"
 #include "unet2d.h"
 
 enum { POINTS = 192, BATCH = 4, CHUNK = 1024 /* pixels */, GRID = 4, DRIFTS = 1 + GRID * GRID };

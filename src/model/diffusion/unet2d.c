@@ -2,8 +2,8 @@
  * releases it. */
 #include "unet2d.h"
 
-#include "orw/diffusion.h"
-#include "orw/recompute.h"
+#include "model/diffusion.h"
+#include "tensor/recompute.h"
 
 #include <math.h>
 

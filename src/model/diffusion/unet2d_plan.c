@@ -1,12 +1,12 @@
 /* unet2d_plan.c - from the keys of a UNet2DModel's config.json to layers, and parameters under diffusers' names. */
 #include "unet2d.h"
 
-#include "orw/private/redact.h"
+#include "base/redact.h"
 
 #include <stdlib.h>
 #include <string.h>
 
-#include "orw/diffusion.h"
+#include "model/diffusion.h"
 
 const char *const orw_unet2d_keys[] = {"height",
                                        "width",

@@ -2,7 +2,7 @@
 #include <math.h>
 
 #include "../schedule.h"
-#include "orw/diffusion.h"
+#include "model/diffusion.h"
 
 orw_tensor *orw_schedule_velocity(const orw_pass *pass, const orw_input *in, orw_velocity_pass predict) {
     orw_tape *tape = pass->tape;

@@ -9,10 +9,10 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "orw/home.h"
-#include "orw/local.h"
-#include "orw/private/child.h"
-#include "orw/private/torch.h"
+#include "base/home.h"
+#include "base/local.h"
+#include "model/torch.h"
+#include "parallel/child.h"
 
 enum { DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE, SAVE_LORA };
 enum { SLOTS = 3 }; /* vectors of weights that the server holds: those of v, v_old and v_ref */

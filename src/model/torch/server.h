@@ -3,7 +3,7 @@
 #ifndef ORW_MODEL_TORCH_SERVER_H
 #define ORW_MODEL_TORCH_SERVER_H
 
-#include "orw/base.h"
+#include "base/base.h"
 
 /* The description of the open source, with its notes "about.*"; NULL: none is open. */
 const orw_dictionary *orw_server_description(void);

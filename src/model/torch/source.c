@@ -2,10 +2,10 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "orw/home.h"
-#include "orw/local.h"
-#include "orw/private/torch.h"
-#include "orw/textfile.h"
+#include "base/home.h"
+#include "base/local.h"
+#include "base/textfile.h"
+#include "model/torch.h"
 #include "server.h"
 
 static bool has_text_encoder(const char *folder) {

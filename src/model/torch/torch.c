@@ -1,15 +1,15 @@
 /* torch.c - the architecture whose passes PyTorch answers. */
-#include "orw/private/torch.h"
+#include "model/torch.h"
 
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "../schedule.h"
-#include "orw/diffusion.h"
-#include "orw/local.h"
-#include "orw/private/external.h"
+#include "base/local.h"
+#include "model/diffusion.h"
 #include "server.h"
+#include "tensor/external.h"
 
 /* `frozen` is a digest of what stays in PyTorch and of the flat vector's layout, and `code` one of the flow's code and
  * options. */

@@ -4,7 +4,7 @@
  * 1000 and v = -output, so that weights are exchanged unchanged. */
 #include "mmdit.h"
 
-#include "orw/recompute.h"
+#include "tensor/recompute.h"
 
 #include <stdlib.h>
 

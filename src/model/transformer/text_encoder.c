@@ -1,7 +1,7 @@
 /* text_encoder.c - a small transformer over the words of a caption. */
 #include "text_encoder.h"
 
-#include "joint_block.h"
+#include "model/transformer/joint_block.h"
 
 #include <stdio.h>
 

@@ -1,5 +1,5 @@
 /* options.c - the configuration's keys for the flow's network, and the description that they mean for given images. */
-#include "orw/model.h"
+#include "model/model.h"
 
 #include <string.h>
 

@@ -5,7 +5,7 @@
  * gone only into sums and concatenations is discarded: the way back does not read it. */
 #include "unet.h"
 
-#include "orw/recompute.h"
+#include "tensor/recompute.h"
 
 #include <stdlib.h>
 

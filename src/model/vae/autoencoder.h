@@ -3,7 +3,7 @@
 #define ORW_MODEL_VAE_AUTOENCODER_H
 
 #include "../network.h"
-#include "orw/latent.h"
+#include "model/latent.h"
 
 /* images[count, H*W*C] of standardised latents[count, ..]. */
 orw_status orw_autoencoder_decode(const orw_network *network, float *values, orw_tape *tape, int count,

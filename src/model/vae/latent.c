@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "autoencoder.h"
-#include "orw/local.h"
+#include "base/local.h"
 
 /* ---------------------------------------------------------------- carried by a flow ----------------------------- */
 

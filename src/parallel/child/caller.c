@@ -9,7 +9,7 @@
 #include <sys/un.h>
 #include <unistd.h>
 
-#include "orw/local.h"
+#include "base/local.h"
 #include "process.h"
 
 bool orw_is_callers(FILE *file) {

@@ -11,8 +11,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "orw/local.h"
-#include "orw/private/allocation.h"
+#include "base/local.h"
+#include "parallel/allocation.h"
 
 enum { MOST_READS = 32 }; /* a pipe holds 16 times what is read at once */
 

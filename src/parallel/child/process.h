@@ -5,7 +5,7 @@
 #include <math.h>
 #include <unistd.h>
 
-#include "orw/private/child.h"
+#include "parallel/child.h"
 #include "watchdog.h"
 
 enum { TO, FROM, ERRORS, PIPES }; /* its standard input, output and errors */

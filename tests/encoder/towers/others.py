@@ -17,7 +17,7 @@ torch.manual_seed(2)
 torch.set_grad_enabled(False)
 INPUTS = load_file(HERE / "inputs.safetensors")
 PICTURES = [Image.fromarray(INPUTS[f"image{i}"].byte().squeeze().numpy()).convert("RGB") for i in range(4)]
-SQUARE = {"height": 22, "width": 22}  # at 24 Pillow 13 would begin with the columns: see orw/resize.h
+SQUARE = {"height": 22, "width": 22}  # at 24 Pillow 13 would begin with the columns: see data/resize.h
 PROCESSORS = {"vit": {"image_processor_type": "ViTImageProcessorFast", "size": SQUARE},
               "extractor": {"feature_extractor_type": "ViTFeatureExtractor", "size": 22},
               "deit": {"image_processor_type": "DeiTImageProcessor", "size": 22, "crop_size": 20},
