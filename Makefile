@@ -17,7 +17,7 @@ BLAS     := $(shell $(ASK_PKG) --exists openblas 2>/dev/null && echo openblas ||
 CPPFLAGS := -Iinclude -Isrc -I$(BUILD)/include -D_GNU_SOURCE $(shell $(ASK_PKG) --cflags $(PACKAGES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
 # -g1 gives backtraces and profilers their line numbers, and compiles much faster than -g.
 OPTIMISE := -O2
-CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off \
+CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off -fvisibility=hidden \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one. A glibc older than 2.34 has shm_open in librt.
 # OpenBLAS leads the list, because the loader searches it in order for thousands of OpenBLAS's own symbols at every start.
@@ -124,7 +124,7 @@ $(BUILD)/obj/%.o: %.c $(BUILD)/flags
 $(BUILD)/obj/%.o: %.cc $(BUILD)/flags
 	@mkdir -p $(@D)
 	@echo "cc $<"
-	@$(CC) -Iinclude -Isrc $(PIECES_FLAGS) -O1 -g1 -fPIC -Wall -Wextra $(filter -Werror,$(CFLAGS)) -MMD -MP -c -o $@ $<
+	@$(CC) -Iinclude -Isrc $(PIECES_FLAGS) -O1 -g1 -fPIC -fvisibility=hidden -Wall -Wextra $(filter -Werror,$(CFLAGS)) -MMD -MP -c -o $@ $<
 $(BUILD)/include/orw_optional.h: FORCE
 	@mkdir -p $(@D)
 	@line='#define ORW_HAS_SENTENCEPIECE $(if $(filter yes,$(SENTENCEPIECE)),1,0)'; echo "$$line" | cmp -s - $@ || echo "$$line" > $@
@@ -197,7 +197,7 @@ fuzzers: $(filter $(BUILD)/tests/fuzz/%,$(TESTS))
 # make install PREFIX=/opt/orw DESTDIR=/tmp/package SHARED=no. install-built compares no flags and makes nothing: what is in $(BUILD) is installed.
 PREFIX  ?= /usr/local
 SHARED  ?= yes
-# The number rises when a public structure or function changes, or goes: programs linked against the old one would compute nonsense.
+# The number rises when a released structure or function of orw.h changes, or goes: programs linked against the old one would compute nonsense.
 SONAME  := liborw.so.1
 VERSION   = $(shell sed -n 's/^version: *//p' CITATION.cff)
 ifneq ($(and $(filter install install-built,$(MAKECMDGOALS)),$(shell [ '$(DESTDIR)$(PREFIX)' -ef . ] && echo same)),)

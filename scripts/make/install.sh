@@ -31,12 +31,8 @@ if [ "${SHARED:-no}" = yes ]; then
     install -m 755 "$BUILD/shared/$SONAME" "$root/lib"
     ln -sf "$SONAME" "$root/lib/liborw.so"
 fi
+rm -f "$root"/include/orw/*.h # earlier releases installed more
 install -m 644 include/orw/*.h "$root/include/orw"
-# Only the installed copies get this notice: inside the library these headers are the modules' interfaces.
-for header in include/orw/*.h; do
-    case ${header##*/} in orw.h | reward_plugin.h) continue ;; esac
-    sed -i '1i /* New programs include <orw/orw.h>. What that header does not name may change, and programs should not use it. */' "$root/$header"
-done
 
 # MPI's flags are what its compiler wrapper would add: a program is built by any compiler.
 mpi() { "$CC" -show | tr -s ' ' '\n' | sed 1d | grep -E -e "$1" | tr '\n' ' '; }

@@ -3,26 +3,15 @@
 #ifndef ORW_BASE_BASE_H
 #define ORW_BASE_BASE_H
 
-#include <stdbool.h>
-#include <stddef.h>
-#include <stdint.h>
 #include <stdio.h>
+
+#include "orw/orw.h"
 
 #ifdef __cplusplus
 extern "C" {
 #endif
 
 /* ---------------------------------------------------------------- errors ---------------------------------------- */
-
-/* What a fallible function returns. The text of the last error of this process is in orw_error_text(). */
-typedef enum orw_status {
-    ORW_OK = 0,
-    ORW_STOPPED,     /* no failure: a signal asked to stop, and what had been done is saved; nothing is left to do */
-    ORW_ERR_INPUT,   /* the user's file, key or argument is wrong */
-    ORW_ERR_SYSTEM,  /* the operating system or a library refused: I/O, memory, MPI, HDF5 */
-    ORW_ERR_NUMERIC, /* a value that must be finite is not */
-    ORW_ERR_INTERNAL /* a bug of ours: please report */
-} orw_status;
 
 /* Exit status of every program of the suite for any error. */
 #define ORW_EXIT_ERROR 2
@@ -37,12 +26,8 @@ typedef enum orw_status {
 /* Exit status of a rank that cannot reach another node. The job goes on from its last checkpoint if started again. */
 #define ORW_EXIT_LOST 76
 
-/* Formats one line (no newline) as this process's error text and returns `status`. */
-orw_status orw_error(orw_status status, const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* `status`; where it is bad input, the error's text now begins with where that came from. */
 orw_status orw_blame(const char *origin, orw_status status);
-/* The last error's line; "" if there was none. Owned by the library. */
-const char *orw_error_text(void);
 
 /* A library was left in a state that its own end would not survive, such as HDF5 with a file that it cannot close since
  * the disk is full: from now on the process's exit is status 2, without the ends of libraries loaded before. */
@@ -68,12 +53,7 @@ int orw_digits_to_show(double value, double difference, int fewest);
 char *orw_score_text(double score, char text[ORW_REAL_CHARACTERS]);
 #define ORW_SCORE_TEXT(score) orw_score_text(score, (char[ORW_REAL_CHARACTERS]){""})
 
-/* Passes a failure on. For code with something to unwind: ORW_TRY jumps to `label` with `status` set. */
-#define ORW_CALL(expression)                                                                                           \
-    do {                                                                                                               \
-        orw_status orw_call_ = (expression);                                                                           \
-        if (orw_call_ != ORW_OK) return orw_call_;                                                                     \
-    } while (0)
+/* As ORW_CALL, for code with something to unwind: jumps to `label` with `status` set. */
 #define ORW_TRY(status, expression, label)                                                                             \
     do {                                                                                                               \
         (status) = (expression);                                                                                       \
@@ -124,13 +104,6 @@ double orw_seconds(void); /* monotonic clock, seconds */
 
 /* ---------------------------------------------------------------- dictionaries ---------------------------------- */
 
-/* Ordered string-to-string map: safetensors metadata, a network's description, provenance. */
-typedef struct orw_dictionary orw_dictionary;
-orw_status orw_dictionary_create(orw_dictionary **dictionary);
-void orw_dictionary_destroy(
-    orw_dictionary **dictionary); /* accepts NULL and *dictionary == NULL, like every destroyer */
-orw_status orw_dictionary_set(orw_dictionary *dictionary, const char *key, const char *format, ...)
-    __attribute__((format(printf, 3, 4))); /* copies; replaces */
 void orw_dictionary_clear(orw_dictionary *dictionary);
 orw_status orw_dictionary_add(orw_dictionary *dictionary, const orw_dictionary *from); /* sets all of its keys */
 bool orw_dictionary_remove(orw_dictionary *dictionary,
@@ -149,50 +122,10 @@ orw_status orw_dictionary_ints(const orw_dictionary *dictionary, const char *key
 
 /* ---------------------------------------------------------------- configuration --------------------------------- */
 
-typedef enum orw_option_type {
-    ORW_BOOL,   /* true | false */
-    ORW_INT,    /* decimal integer in [minimum, maximum] */
-    ORW_REAL,   /* finite real in [minimum, maximum] */
-    ORW_TEXT,   /* any line */
-    ORW_CHOICE, /* one of `choices`, separated by | */
-    ORW_REALS,  /* comma-separated reals, each in [minimum, maximum]; may be empty */
-    ORW_INTS,   /* comma-separated integers, likewise */
-    ORW_WORDS   /* comma-separated words */
-} orw_option_type;
-
-/* A key is declared once, in the table of the room that reads it. A table ends with a NULL key. */
-typedef struct orw_option {
-    const char *key; /* "section.name", or "name": given before the first section of a file */
-    orw_option_type type;
-    const char *unit;   /* "" where there is none */
-    const char *preset; /* default, as text */
-    double minimum, maximum;
-    const char *choices; /* ORW_CHOICE only: "none|mean" */
-    const char *help;    /* one sentence */
-    const char *stage;   /* what it decides: that stage's results, or those of several, "base|evaluate"; NULL: every
-                          * result; ORW_INCIDENTAL: none */
-} orw_option;
-
-/* Stages that rooms agree on; an experiment may have more. A key that names no stage counts everywhere, so that one
- * which somebody forgets to think about makes too much again, never too little. */
-#define ORW_INCIDENTAL     "incidental" /* log intervals, names of outputs, which runs there are: changes no result */
-#define ORW_STAGE_DATA     "data"       /* seen through the data's digest, on which every result depends */
-#define ORW_STAGE_BASE     "base"
-#define ORW_STAGE_FINETUNE "finetune"
-#define ORW_STAGE_EVALUATE "evaluate" /* how any policy is sampled and measured: before, in and after fine-tuning */
-
 /* Before a stage: the key is younger than results that people keep, which were made as its preset says. An identity has
  * it only where it is another. It gives way to a key of that name which a program declares itself. */
 #define ORW_STAGE_LATER "+"
 
-typedef struct orw_config orw_config;
-/* `tables`: NULL-terminated list of option tables; they must outlive the configuration. */
-orw_status orw_config_create(orw_config **config, const orw_option *const *tables);
-void orw_config_destroy(orw_config **config);
-/* INI file: [section] and name = value, ; or # comments. Unknown keys are refused with the nearest declared one.
- * A first key `inherit = FILE` reads that file's keys before this one's. */
-orw_status orw_config_read(orw_config *config, const char *path);
-orw_status orw_config_set(orw_config *config, const char *assignment); /* "section.name=value" */
 /* A configuration of the same keys with the values of `from`, but for `overrides`, "section.name=value" each, ending
  * with NULL: what one run of a sweep, or one look at a policy, has of its own. Destroy it like any other. */
 orw_status orw_config_derive(const orw_config *from, const char *const *overrides, orw_config **derived);
@@ -206,10 +139,8 @@ const orw_option *orw_config_option(const orw_config *config, const char *key);
 typedef orw_status (*orw_config_alias)(const void *context, orw_config *config, const char *origin, const char *key,
                                        const char *value, bool *taken);
 void orw_config_set_alias(orw_config *config, orw_config_alias alias, const void *context);
-/* Readers: the key must be declared with that type (otherwise a bug: the program stops). */
+/* As orw_config_int, of the other types. */
 bool orw_config_bool(const orw_config *config, const char *key);
-int orw_config_int(const orw_config *config, const char *key);
-double orw_config_real(const orw_config *config, const char *key);
 const char *orw_config_text(const orw_config *config, const char *key); /* ORW_TEXT and ORW_CHOICE */
 int orw_config_reals(const orw_config *config, const char *key, int capacity, double *values); /* returns the count */
 int orw_config_ints(const orw_config *config, const char *key, int capacity, int *values);
@@ -319,9 +250,6 @@ typedef enum orw_isa { ORW_ISA_PORTABLE, ORW_ISA_AVX2, ORW_ISA_AVX512, ORW_ISA_A
 /* The kernels in use: the best the CPU offers, or what ORW_KERNEL=portable|avx2|avx512|amx asks for. */
 orw_isa orw_cpu_isa(void);
 const char *orw_cpu_isa_name(orw_isa isa);
-/* Call first in main. Puts right what must be in the environment before libraries load (OpenBLAS's CPU type where
- * it would fall back to a slow one, one BLAS thread per rank) and starts the program again where needed. */
-orw_status orw_cpu_prepare(int argc, char **argv);
 /* Adds host, CPU model, isa, compiler, build flags, commit, the digest of the library's sources, library versions. */
 orw_status orw_describe_build(orw_dictionary *provenance);
 /* The digest of the sources that a program of the suite was linked from, "target_image"; of the library's alone where

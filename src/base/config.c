@@ -54,9 +54,26 @@ static orw_status declare(orw_config *config, const orw_option *option) {
     return ORW_OK;
 }
 
-orw_status orw_config_create(orw_config **config, const orw_option *const *tables) {
-    int total = 0;
+enum { MOST_TABLES = 256 };
+
+/* Appends the tables to flat[*count], with a group's tables in the group's place. */
+static orw_status flatten(const orw_option *const *tables, const orw_option **flat, int *count) {
+    for (; *tables; tables++) {
+        if (!(*tables)->key && (*tables)->help)
+            ORW_CALL(flatten(((const orw_option_group *)*tables)->tables, flat, count));
+        else if (*count == MOST_TABLES)
+            return orw_error(ORW_ERR_INPUT, "more than %d tables of keys", MOST_TABLES);
+        else
+            flat[(*count)++] = *tables;
+    }
+    return ORW_OK;
+}
+
+orw_status orw_config_create(orw_config **config, const orw_option *const *given) {
+    const orw_option *tables[MOST_TABLES + 1] = {NULL};
+    int count = 0, total = 0;
     *config = NULL;
+    ORW_CALL(flatten(given, tables, &count));
     ORW_CALL(orw_check_locale());
     for (const orw_option *const *table = tables; *table; table++) {
         for (const orw_option *option = *table; option->key; option++) total++;

@@ -7,10 +7,6 @@
 
 #include "base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef struct orw_config_line {
     const char *section, *name, *value; /* name "": the section's head */
     const char *origin;                 /* for messages: "file:line" or "--set" */
@@ -37,9 +33,5 @@ const char *orw_config_nearest(const orw_config *config, const char *key); /* th
 orw_status orw_config_assign(orw_config *config, const char *origin, const char *key, const char *value);
 /* The same for a declared key that nobody has assigned; it stays unassigned. */
 orw_status orw_config_default(orw_config *config, const char *key, const char *value);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

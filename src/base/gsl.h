@@ -6,15 +6,7 @@
 
 #include "base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 extern const gsl_rng_type *const orw_gsl_philox;    /* gsl_rng_set keys (seed, ORW_PURPOSE_TEST) */
 void orw_gsl_bind(gsl_rng *rng, orw_stream stream); /* rng of type orw_gsl_philox continues `stream` */
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -2,16 +2,8 @@
 #ifndef ORW_BASE_HOME_H
 #define ORW_BASE_HOME_H
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* The path with the home folder for "~" or a leading "~/", valid until the process ends. Any other is returned as it
  * is, as is one that exists under a folder called "~". */
 const char *orw_home_expand(const char *path);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -5,10 +5,6 @@
 
 #include "base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* Before a variable, which must be initialised: destructor(&variable) is called however the block is left. */
 #define ORW_LOCAL(destructor) __attribute__((cleanup(destructor)))
 void orw_free(void *address); /* the destructor of a pointer from malloc */
@@ -19,9 +15,5 @@ enum { ORW_FORMATTED = 2 * ORW_OUTPUT };
 char *orw_format(char text[ORW_FORMATTED], const char *format, ...) __attribute__((format(printf, 2, 3)));
 /* Prints behind what text[capacity] has, as far as there is room. */
 void orw_append(char *text, size_t capacity, const char *format, ...) __attribute__((format(printf, 3, 4)));
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -5,10 +5,6 @@
 
 #include "base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* Letters, digits, - and _ alone. */
 bool orw_model_is_bare_name(const char *text);
 /* The file or folder of a name, whatever lies in the working directory. ORW_ERR_INPUT: there is none; for a model that
@@ -20,9 +16,5 @@ orw_status orw_model_by_name(const char *name, char path[ORW_OUTPUT]);
 orw_status orw_model_locate(const char *text, char path[ORW_OUTPUT]);
 /* The same for what has to be a folder. */
 orw_status orw_model_folder(const char *text, char path[ORW_OUTPUT]);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

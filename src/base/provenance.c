@@ -2,7 +2,6 @@
 #include "base.h"
 #include "home.h"
 #include "orw_build.h"
-#include "version.h"
 
 #include <gsl/gsl_version.h>
 #include <hdf5.h>

@@ -5,10 +5,6 @@
 
 #include "base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* A file of at most `most` bytes as a string that the caller frees (NULL after a failure): UTF-16 and UTF-32 become
  * UTF-8, byte order marks go, every kind of line end becomes \n. Other bytes stay, since comments and names of files
  * need not be UTF-8: see orw_text_flaw. ORW_ERR_INPUT, with what it is, for a workbook, rich text or binary data. */
@@ -52,9 +48,5 @@ typedef struct orw_rows {
 void orw_rows_begin(orw_rows *rows, char *text);
 void orw_rows_begin_with(orw_rows *rows, char *text, char separator); /* for callers that know it */
 bool orw_rows_next(orw_rows *rows);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -30,7 +30,7 @@ static const char usage[] =
     "\n"
     "The network is built from the file's metadata: model = torchcfm.UNetModelWrapper, in_channels, height, width,\n"
     "num_channels, num_res_blocks, num_heads or num_head_channels, with several heads use_new_attention_order,\n"
-    "and whatever else differs from TorchCFM's defaults (all keys: model/model.h). Tensors have\n"
+    "and whatever else differs from TorchCFM's defaults (all keys: docs/architectures.md). Tensors have\n"
     "their state_dict names. Which weights these are, the last ones or their moving average (EMA), is\n"
     "decided where the file is made: TorchCFM's .pt holds both, net_model and ema_model, and samples come from the "
     "second.\n"

@@ -1,6 +1,5 @@
 /* info.c - `orw info`: what a file is and holds, or what this build is and runs on. */
 #include "base/local.h"
-#include "base/version.h"
 #include "data/data.h"
 #include "method/method.h"
 #include "metric/metrics.h"

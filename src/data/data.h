@@ -4,10 +4,6 @@
 
 #include "base/base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 enum { ORW_NOUN_BYTES = 48 }; /* of a noun, with its end */
 
 /* `count` images of 8-bit pixels, NHWC. */
@@ -177,9 +173,5 @@ void orw_round_pixels(size_t count, float *x); /* there and back: x[count] as it
 /* Contact sheet: `count` images [H,W,C] bytes, `columns` per row, each pixel `scale` times, one-pixel gaps. */
 orw_status orw_grid_write(const char *path, int count, int height, int width, int channels, const uint8_t *pixels,
                           int columns, int scale);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

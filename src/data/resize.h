@@ -6,10 +6,6 @@
 
 #include "base/base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef enum orw_filter { ORW_FILTER_BILINEAR, ORW_FILTER_BICUBIC } orw_filter;
 /* `from` pixels become `to`, of which `count` from `first` on are wanted. */
 typedef struct orw_resize_axis {
@@ -19,9 +15,5 @@ typedef struct orw_resize_axis {
 /* resized[down.count, across.count, channels] of an image whose rows are `stride` bytes apart. */
 orw_status orw_resize(orw_filter filter, orw_resize_axis down, orw_resize_axis across, int channels,
                       const uint8_t *image, size_t stride, uint8_t *resized);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

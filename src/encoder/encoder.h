@@ -10,10 +10,6 @@
 #include "parallel/parallel.h"
 #include "tensor/tensor.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef struct orw_encoder orw_encoder;
 
 typedef enum orw_encoder_kind { ORW_ENCODER_SIGLIP, ORW_ENCODER_CLIP, ORW_ENCODER_DINOV2 } orw_encoder_kind;
@@ -55,9 +51,5 @@ orw_status orw_encoder_text_states(const orw_encoder *encoder, orw_tape *tape, i
                                    float *vectors, float *hidden);
 /* Makes unit vectors of them, whose scalar products are cosines. */
 void orw_encoder_unit(int count, int width, float *vectors);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

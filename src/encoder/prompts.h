@@ -6,10 +6,6 @@
 #include "model/model.h"
 #include "parallel/parallel.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* ---------------------------------------------------------------- prompts in words ------------------------------ */
 
 typedef struct orw_prompt_list {
@@ -63,9 +59,5 @@ orw_status orw_t5_digest(const orw_t5 *t5, uint64_t *digest); /* continues *dige
 /* The last hidden state [T, D] of each of tokens[count, T], that of text i at x + i * stride. Padding is attended to,
  * as Stable Diffusion 3 does. */
 orw_status orw_t5_encode(const orw_t5 *t5, int count, int T, const int32_t *tokens, float *x, size_t stride);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -5,10 +5,6 @@
 
 #include "encoder.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef struct orw_tokenizer orw_tokenizer;
 typedef enum orw_tokenizer_kind { ORW_TOKENIZER_SIGLIP, ORW_TOKENIZER_CLIP, ORW_TOKENIZER_T5 } orw_tokenizer_kind;
 
@@ -27,9 +23,5 @@ orw_status orw_tokenizer_encode(const orw_tokenizer *tokenizer, const char *text
 
 /* For a text that a user gives: ORW_ERR_INPUT, naming `what`, where it is no UTF-8 or has nothing but blanks. */
 orw_status orw_tokenizer_check(const char *what, const char *text);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

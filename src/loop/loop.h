@@ -6,32 +6,8 @@
 #include "metric/metrics.h"
 #include "reward/reward.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 extern const orw_option orw_finetune_options[]; /* "finetune.*", "behaviour.*", "evaluate.*", "samples.*" */
 
-typedef struct orw_finetune_setup {
-    const orw_place *place;
-    const orw_network *network;
-    float *reference; /* v_ref, P floats; borrowed */
-    const orw_rewards *rewards;
-    /* What the samples are scored and kept as: the images that this vae_decoder makes of them; fine-tuning stays in
-     * latents, and so do the observer and all distances. Borrowed. NULL: they are images, or the network carries its
-     * autoencoder (model/latent.h), whose images the observer gets too. */
-    const orw_model *decoder;
-    const orw_observer *observer; /* NULL: none */
-    const orw_method *method;
-    uint64_t seed;
-    /* Samples are drawn, scored and trained under these in turn. Of the network's condition width; a network without
-     * one leaves them to the reward. */
-    orw_conditions conditions;
-    /* Evaluation of the reference, known already: [orw_evaluation_width(rewards, observer)]; NULL: not known. */
-    const double *reference_row;
-} orw_finetune_setup;
-/* Algorithm 1 of the paper: writes run.h5, samples/, policy.h5, checkpoints into the place. Collective. */
-orw_status orw_finetune(const orw_finetune_setup *setup);
 /* Can finetune.minibatch and finetune.relabel go with this method, cut of the batch and number of prompts?
  * ORW_ERR_INPUT says what to set. Not collective. */
 orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts);
@@ -59,9 +35,5 @@ orw_status orw_evaluate(const orw_finetune_setup *setup, float *values, orw_eval
  * row[orw_evaluation_width(setup->rewards, setup->observer)], is what every run's evaluation before its first round
  * would give. Like a run, it ends with ORW_STOPPED at a signal, and goes on when it is called again. Collective. */
 orw_status orw_evaluate_reference(const orw_finetune_setup *setup, double *row);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

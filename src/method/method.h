@@ -6,13 +6,9 @@
 #include "flow/flow.h"
 #include "parallel/parallel.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* The global batch of one round. A rank holds the samples of its own shards; rewards and weights it holds for all. */
 enum { ORW_OWN_COLUMNS = 8 }; /* that a method may add to the table "metrics" */
-typedef struct orw_batch {
+struct orw_batch {
     orw_plan plan;
     size_t D; /* numbers per sample, H*W*C */
     int round;
@@ -34,13 +30,7 @@ typedef struct orw_batch {
     float *log_ratio; /* [plan.batch], likewise: log q_old(x1) / p_ref(x1), for methods with ratio_points; else NULL */
     double tau;       /* what orw_weigh_scores has chosen for a method's target_ess */
     double logged[ORW_OWN_COLUMNS]; /* what `weigh` writes into the method's columns; 0 before */
-} orw_batch;
-/* What samples are drawn under, in turn by their global index: an evaluation from the first condition on, a round from
- * where the last one ended. Borrowed. */
-typedef struct orw_conditions {
-    int count, width;  /* count 0: none */
-    const int *values; /* [count, width] */
-} orw_conditions;
+};
 /* A batch without conditions (NULL), of one group; and those of `each` sample (of count 0: none) given to it, from
  * number `first` on. */
 orw_status orw_batch_create(const orw_plan *plan, size_t D, orw_batch **batch);
@@ -62,16 +52,10 @@ void orw_batch_destroy(orw_batch **batch);
  * shard (orw_method_fits). i may count from the start of the batch, or of its shard. */
 int orw_leader(int groups, int size, int i);
 
-/* Where a method's loss looks at a sample: at a fresh point of the path, x_t = (1-t) x0 + t x1 with its own t and x0,
- * or at a step, drawn evenly, of the rollout that led to it, of the steps left to chance where there are any; or at
- * the first, with a time of the rollout beside it (orw_terms_own). */
-typedef enum orw_point { ORW_POINT_PATH, ORW_POINT_STEP, ORW_POINT_BOTH } orw_point;
-
 /* What a loss is made of, for the `count` samples of one shard at one such point each: all [count, D]. v carries the
  * gradient; v_old and v_ref are computed only when asked for. u is what v is held against: x1 - x0 on the path; the
  * velocity that makes a rollout's step without any chance, (x' - keep x) / gain. NULL on failure (sticky in the tape).
  */
-typedef struct orw_terms orw_terms;
 const float *orw_terms_t(const orw_terms *terms); /* [count], when */
 /* Of steps only, [count] each, NULL on the path: what v is multiplied by in the step (an ODE's: its length), what
  * chance adds (0: nothing), and the step's log-probability (orw_rollout). Under v it is -1/2 (gain / deviation)^2 mean
@@ -106,50 +90,6 @@ enum {
     ORW_REPORT_BASELINE = 16 /* the loop's own */
 };
 void orw_terms_report(orw_terms *terms, int slot, const orw_tensor *scalar);
-
-/* What weights are divided by: nothing, their mean over the global batch, or that over the samples of their prompt
- * (their group), of which there have to be two or more. A mean over n samples contains the weight that it divides,
- * which becomes n at most: with few samples and a large tau that is nearly the best of n. Without conditions it is
- * MEAN. */
-typedef enum orw_normalise { ORW_NORMALISE_NONE, ORW_NORMALISE_MEAN, ORW_NORMALISE_PROMPT } orw_normalise;
-/* What a sample counts in methods that take an advantage: (r - mean) / standard deviation over its prompt's samples, or
- * over the global batch; or exp(tau r), orw's weight, to tell what a loss does from what a weight does. */
-typedef enum orw_advantage { ORW_ADVANTAGE_PROMPT, ORW_ADVANTAGE_BATCH, ORW_ADVANTAGE_EXPONENTIAL } orw_advantage;
-/* What the control variate takes out: the mean weight; no more of it than leaves every refresh stable; the mean weight
- * at each point of the path; the mean weight, with errors of a negative weight clipped. */
-typedef enum orw_control_limit { ORW_LIMIT_NONE, ORW_LIMIT_STABLE, ORW_LIMIT_LOCAL, ORW_LIMIT_CLIP } orw_control_limit;
-typedef struct orw_method orw_method;
-struct orw_method {
-    /* What the method is. */
-    const char *name, *help;
-    bool online;     /* false: the behaviour policy stays the reference for ever */
-    bool compares;   /* its numbers are advantages */
-    bool chooses;    /* among a prompt's samples, of which there have to be two or more */
-    bool shares;     /* one weight among the batch's samples (orw_share_weight), whatever weight.normalise says */
-    bool scale_free; /* its weights have no tau, and no scale or offset of the reward changes them; so are advantages */
-    const struct orw_column *columns; /* its own in the table "metrics", ended by a NULL name; NULL: none */
-    orw_point point;                  /* where the loss looks at a sample */
-    /* Sets `group` and what follows it, or says why it cannot go by the settings (ORW_ERR_INPUT). NULL: nothing to do.
-     */
-    orw_status (*open)(orw_method *self, const orw_config *config);
-    /* batch->reward -> batch->weight. Every rank computes the same numbers. Rewards are finite: a sample that is left
-     * out shows the lowest of the others, and its weight becomes 0 afterwards. */
-    orw_status (*weigh)(const orw_method *self, orw_batch *batch);
-    /* Sum over the shard's samples of their loss: a scalar; the loop divides by the global batch. */
-    orw_tensor *(*loss)(const orw_method *self, orw_terms *terms);
-    /* What a run of it is. */
-    double tau;        /* inverse temperature of the weights */
-    double target_ess; /* above 0: orw_weigh_scores chooses tau itself, for this share of effective samples */
-    double alpha;      /* of alpha |v - v_ref|^2, at uniform t the bound on W2^2 (paper, Theorem 3) */
-    orw_normalise normalise;
-    double control_variate;  /* share of it in losses of the form w e: less noise, one minimiser (orw_weighted_flow) */
-    orw_control_limit limit; /* of what it takes out */
-    orw_advantage advantage;
-    int group;          /* samples of one prompt whose losses are one, at one t and one x0; 0: each by itself */
-    int ratio_points;   /* points of the path per sample that batch->log_ratio is estimated from; 0: not wanted */
-    double ratio_until; /* the largest t of them */
-    double *own;        /* its own keys that are reals, as they stand in orw_NAME_options */
-};
 
 /* The register: a line for each method NAME, which is a file src/method/NAME.c with orw_method_NAME and the table of
  * its own keys, orw_NAME_options. Everything else follows from it: keys of the drivers, their sweep.NAME, orw info. */
@@ -197,12 +137,7 @@ orw_status orw_method_follows_ess(const orw_method *method, const orw_plan *plan
 orw_status orw_method_follows_alpha(const orw_method *method, bool *follows);
 /* The method's loss. The distance from v_ref is reported even if the method does not report it, unless alpha is 0. */
 orw_tensor *orw_method_loss(const orw_method *method, orw_terms *terms);
-void orw_method_clear(orw_method *method);
 const char *orw_method_name(int i); /* NULL after the last */
 const char *orw_method_help(int i); /* one line about it; likewise */
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

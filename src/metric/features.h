@@ -7,10 +7,6 @@
 #include "frechet.h"
 #include "store/place.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* Wherever a classifier is asked for here, a detector of scenes will do. */
 
 /* features[count, orw_features_width] of the images which[count] of a data set; NULL: of its first `count`. The tape
@@ -37,9 +33,5 @@ typedef struct orw_classified {
 /* Squared Frechet distance of two or more samples to real images, weighted so that each class has its share of the
  * samples; *images: the effective number of these. NaN and 0 where fewer than two are left. */
 orw_status orw_frechet_to_alike(const orw_classified *real, const orw_classified *samples, double *apart, int *images);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -5,10 +5,6 @@
 
 #include "base/base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* Mean and unbiased covariance of vectors, in double. */
 typedef struct orw_gaussian {
     int width, count;          /* the effective number of vectors, 1 / sum weight^2, where they weigh */
@@ -23,9 +19,5 @@ void orw_gaussian_destroy(orw_gaussian **gaussian);
  * identity is added to the covariances: singular ones (fewer vectors than numbers in each) are fine, and eigenvalues
  * that rounding makes negative count as 0. For few vectors the value is too large: compare equal counts only. */
 orw_status orw_frechet_squared(const orw_gaussian *a, const orw_gaussian *b, double *squared);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -6,10 +6,6 @@
 #include "data/data.h"
 #include "encoder/encoder.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 #define ORW_JUDGE_MODEL "dinov2-small"
 #define ORW_JUDGE_SURE  0.9 /* the probability from which a class counts as named surely */
 
@@ -62,9 +58,5 @@ typedef struct orw_judgement {
 /* Of vectors[count, width]; `wanted`: a class of the probe, or -1. */
 orw_status orw_judge(const orw_linear_probe *probe, int wanted, int count, int width, const float *vectors,
                      orw_judgement *judgement);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

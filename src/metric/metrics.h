@@ -8,10 +8,6 @@
 #include "method/method.h"
 #include "metric.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* The last columns of the table "evaluation", and what fills them. */
 typedef struct orw_observer {
     const orw_column *columns; /* [count] */
@@ -159,9 +155,5 @@ enum { ORW_METRICS_IDENTITY = 64 };
 void orw_metrics_complete(orw_metrics *metrics, int height, int width, char identity[ORW_METRICS_IDENTITY]);
 const orw_observer *orw_metrics_observer(const orw_metrics *metrics);
 void orw_metrics_destroy(orw_metrics **metrics);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

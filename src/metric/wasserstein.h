@@ -5,10 +5,6 @@
 
 #include "base/base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* W2^2 of x[count,D] and y[count,D] by the optimal assignment of flow.h: no coupling of the two is cheaper. match[i],
  * unless NULL, is the row of y that row i of x goes to. */
 orw_status orw_w2_assignment(const float *x, const float *y, int count, size_t D, double *squared, int *match);
@@ -17,9 +13,5 @@ orw_status orw_w2_assignment(const float *x, const float *y, int count, size_t D
  * finite sum; for D = 1 it is W2^2 itself. A function of `seed` alone beside the samples. */
 orw_status orw_w2_sliced(const float *x, int x_count, const float *y, int y_count, size_t D, int directions,
                          uint64_t seed, double *squared);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -5,10 +5,6 @@
 
 #include "model.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* Notes in the description of a unet2d: the texts of the scheduler_config.json and model_index.json that it came with.
  * They pass to every model that is made of it, and are no part of its digest. */
 #define ORW_NOTE_SCHEDULER "about.scheduler"
@@ -28,9 +24,5 @@ double orw_diffusion_earliest(const orw_network *network);
 
 /* x[B,...] with sample i times factor[i]. */
 orw_tensor *orw_scale_samples(orw_tape *tape, orw_tensor *x, const float *factor);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

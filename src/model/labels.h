@@ -5,10 +5,6 @@
 
 #include "model.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef struct orw_text_vectors {
     int count, width;
     const float *unit;   /* [count, width], each of length 1 */
@@ -27,9 +23,5 @@ orw_status orw_network_give_texts(const orw_network *network, const float *value
 /* Of a network with texts, the one with plain labels that computes the same; the caller frees both. */
 orw_status orw_network_fold_texts(const orw_network *network, const float *values, orw_network **plain,
                                   float **plain_values);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

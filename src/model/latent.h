@@ -10,10 +10,6 @@
 #include "model.h"
 #include "table/tabular.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* ---------------------------------------------------------------- images of latents ----------------------------- */
 
 /* An autoencoder or a vae_decoder, with its values; borrowed. network NULL: none, samples are images. */
@@ -54,9 +50,5 @@ orw_tensor *orw_autoencoder_outputs(const orw_network *network, orw_tape *tape, 
  */
 orw_status orw_autoencoder_describe_in(const orw_network *autoencoder, orw_dictionary *description);
 bool orw_same_autoencoder(orw_decoder a, orw_decoder b); /* equal values, or both none */
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -1,4 +1,4 @@
-/* model.h - networks as (architecture, named parameters); orw_network_create lists the kinds.
+/* model.h - networks as (architecture, named parameters); docs/architectures.md lists the kinds.
  *
  * An orw_network is immutable: it knows its parameters' names, shapes and places in one flat vector of P floats, and
  * how to run forward. Values live outside, so that v, v_old and v_ref are three vectors under one network. */
@@ -7,10 +7,6 @@
 
 #include "base/base.h"
 #include "tensor/tensor.h"
-
-#ifdef __cplusplus
-extern "C" {
-#endif
 
 typedef enum orw_layout {
     ORW_LAYOUT_PLAIN, /* stored here as in PyTorch */
@@ -40,8 +36,6 @@ typedef struct orw_parameter {
     void *held;           /* [count] of a frozen parameter: one copy, whoever uses the network */
 } orw_parameter;
 
-typedef struct orw_network orw_network;
-
 /* Is shown what the stages of a forward pass compute, where a network has named stages (mmdit). */
 typedef struct orw_probe {
     void (*see)(void *context, const char *stage, const orw_tensor *x);
@@ -58,49 +52,10 @@ typedef struct orw_input {
     const orw_probe *probe;    /* NULL: nobody looks */
 } orw_input;
 
-/* Builds a network from its description: key "kind" is unet | mmdit | scene_net | vae_decoder | prompt_table | mlp |
- * resmlp | autoencoder | classifier | detector | dual_encoder | preference; the other keys are those of safetensors
- * metadata for U-Net and MM-DiT (their keys are listed below). Unknown or contradictory values: ORW_ERR_INPUT. Not
- * collective.
- */
-orw_status orw_network_create(const orw_dictionary *description, orw_network **network);
-/* The keys of a description by its `kind`, with defaults in brackets; a star marks those that are required.
- * - unet: in_channels* height* width* num_channels* num_res_blocks* out_channels (in_channels) channel_mult (by
- *   width: 28, 32, 64 ..) attention_resolutions (16: where the downsampling factor is width div 16) attention_ds
- *   (checked only) num_heads (1) num_head_channels (-1) num_heads_upsample (-1) use_new_attention_order
- *   use_scale_shift_norm resblock_updown class_cond (false) num_classes (0) groups (32) group_norm_eps (1e-5)
- *   time_embed_max_period (10000) fold (1; ours: side of the blocks of pixels that are channels of the first and
- *   last convolution); dropout (never applied); fixed: conv_resample true, time_scale 1
- * - unet, unet2d with prompts: also text_width, text_length and text_encoder, which orw condition sets
- * - unet2d: those of diffusers' UNet2DModel and DDPMScheduler, with height and width for sample_size, num_classes
- *   for num_class_embeds; a flow has prediction_type flow_prediction and shift (1)
- * - mmdit: in_channels* sample_size or height* and width*; diffusers' out_channels patch_size (2) num_layers (2)
- *   num_attention_heads (4) attention_head_dim (16) joint_attention_dim pooled_projection_dim caption_projection_dim
- *   (the width) pos_embed_max_size qk_norm (none|rms_norm) dual_attention_layers; ours: vocabulary (0: text and
- *   pooled text come with the input; else the network takes text_tokens conditions and encodes them in text_layers
- *   of text_heads) zero_init (true: a fresh network returns 0) shift (of the sampler's times, 1) lora_rank
- *   lora_alpha
- * - scene_net: in_channels* height* width* vocabulary* text_tokens* fold (2: pixels' blocks as channels) channels
- *   (48) head (64) groups (8) trunk_width (128) trunk_blocks (3) trunk_heads (4) qk_norm (true) text_width (128)
- *   text_layers (1) text_heads (4) lora_rank lora_alpha
- * - vae_decoder: diffusers' latent_channels (16) out_channels (3) block_out_channels (128,256,512,512)
- *   layers_per_block (2) norm_num_groups (32) scaling_factor (1.5305) shift_factor (0.0609); fixed: act_fn silu,
- *   use_post_quant_conv false, mid_block_add_attention true; any height and width
- * - prompt_table: prompts* tokens* width* pooled_width* texts (a JSON list)
- * - detector: in_channels* height* width* patch (2) channels (32,64,96: one per stage) depth (2) groups (8) pool
- *   (stride|average) features (64) outputs (2)
- * - dual_encoder, preference: the detector's but outputs, and vocabulary* tokens (8) text_width (32)
- * - classifier: in_channels* height* width* classes (10) channels (16,32,64: one per stage) depth (2: convolutions
- *   per stage) pool (stride|average: how stages halve) groups (8)
- * - mlp: dimension* hidden (64,64) time_features (0: t itself) time_embed_max_period (0.05) sample_shape (dimension)
- *
- * An unknown key is refused, since it may be a misspelt setting. Exceptions are notes (format, name, license, ss_*,
- * keys with a dot, long texts), any metadata beside a config.json, and in that file what EMAModel notes and options
- * that are null or false. */
-/* The same with the matrices among its frozen numbers, nearly all there are in a transformer, stored as `type`; and
- * without memory for what is frozen, which orw_network_hold gives it before anything else: orw_network_held bytes from
- * a multiple of 64 on, borrowed, maybe by several processes. What is bfloat16 stays the same to the bit; other numbers
- * are rounded when they are written. */
+/* As orw_network_create, with the matrices among its frozen numbers, nearly all there are in a transformer, stored as
+ * `type`; and without memory for what is frozen, which orw_network_hold gives it before anything else: orw_network_held
+ * bytes from a multiple of 64 on, borrowed, maybe by several processes. What is bfloat16 stays the same to the bit;
+ * other numbers are rounded when they are written. */
 orw_status orw_network_create_stored(const orw_dictionary *description, orw_type type, orw_network **network);
 /* May a description of this one's kind have `key`? True where it names no known kind. */
 bool orw_network_knows(const orw_dictionary *description, const char *key);
@@ -115,7 +70,6 @@ typedef struct orw_origin {
 } orw_origin;
 void orw_network_rest_on(orw_network *network, const orw_origin *origin);
 const orw_origin *orw_network_origin(const orw_network *network);
-void orw_network_destroy(orw_network **network);
 const orw_dictionary *
 orw_network_description(const orw_network *network); /* complete, canonical; owned by the network */
 const char *orw_network_kind(const orw_network *network);
@@ -134,9 +88,6 @@ const orw_parameter *orw_network_parameter(const orw_network *network, int i);
 int orw_network_find(const orw_network *network, const char *name); /* -1 if absent */
 size_t orw_network_size(const orw_network *network);                /* P: floats of the flat vector, padding included */
 size_t orw_network_numel(const orw_network *network);               /* numbers without padding, frozen ones included */
-float *orw_network_values(
-    const orw_network *network); /* fresh zeroed vector of P floats, 64-byte aligned; free(); NULL: no memory */
-void orw_network_initialise(const orw_network *network, uint64_t seed, float *values); /* frozen numbers, too */
 /* From now on operands of its products (convolutions, layers, attention) are rounded to this type, forward and
  * backward; sums, and all else, are in float32. At first ORW_F32: nothing is rounded. Adapters that are added have it,
  * too. */
@@ -226,9 +177,5 @@ void orw_model_name_keys(const char *text, char *told, size_t capacity);
 /* The same for a flow on vectors (resmlp), with model.classes of the table above. */
 extern const orw_option orw_resmlp_options[];
 orw_status orw_resmlp_describe(const orw_config *config, int dimension, orw_dictionary *description);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

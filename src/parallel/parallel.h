@@ -13,10 +13,6 @@
 #endif
 #include <mpi.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 #define ORW_MPI(call)                                                                                                  \
     do {                                                                                                               \
         int orw_mpi_ = (call);                                                                                         \
@@ -24,23 +20,11 @@ extern "C" {
     } while (0)
 orw_status orw_mpi_error(int code, const char *call);
 
-typedef struct orw_comm orw_comm;
-/* MPI_Init, unless the caller has called it, and a private duplicate of MPI_COMM_WORLD, on which MPI's errors are
- * returned from then on; silences the log of all ranks but 0. ORW_ERR_INPUT where a launcher has started several
- * processes of which each is alone. Where it has called MPI_Init, a node that cannot be reached for ORW_NODE_TIMEOUT
- * seconds ends the process with ORW_EXIT_LOST. After a failure, too, *comm goes to orw_comm_end. Collective. */
-orw_status orw_comm_begin(int *argc, char ***argv, orw_comm **comm);
 /* This process by itself, without MPI, which may not be able to start here: for what is asked, not for work, since
  * orw_comm_mpi is MPI_COMM_NULL. Not collective. */
 orw_status orw_comm_alone(orw_comm **comm);
 /* Before MPI: by the launchers' environment, is this the first of its processes, or the only one? Not collective. */
 bool orw_comm_is_first(void);
-/* Prints the error text of a failure once, finalises MPI if orw_comm_begin has initialised it, returns the exit status:
- * 0, ORW_EXIT_ERROR, or ORW_EXIT_STOPPED for ORW_STOPPED, which is no failure.
- * `status` may differ between ranks; a rank that fails while the others are inside a collective ends the job.
- * Collective. */
-int orw_comm_end(orw_comm **comm, orw_status status);
-int orw_comm_rank(const orw_comm *comm);
 int orw_comm_size(const orw_comm *comm);
 MPI_Comm orw_comm_mpi(const orw_comm *comm);
 /* All ranks learn the worst status of any, and the text of the lowest failing rank. Call it after work that can fail on
@@ -99,9 +83,5 @@ typedef orw_status (*orw_piece_work)(void *context, int piece);
 orw_status orw_deal(const orw_comm *comm, int pieces, orw_piece_work work, void *context);
 /* Each of values[count] was set by one rank and is +0 on the others: all get its bits. Collective. */
 orw_status orw_merge(const orw_comm *comm, size_t count, float *values);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -5,10 +5,6 @@
 
 #include "program.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef struct orw_experiment orw_experiment;
 struct orw_experiment {
     orw_program *program;
@@ -58,9 +54,5 @@ orw_status orw_experiment_keep_base(orw_experiment *self);
 /* The main of target_image, compression, steering and finetune, whose experiments are configurations; any other name
  * has the keys of finetune. Returns the exit status. Collective. */
 int orw_experiment_main(int argc, char **argv, const char *name);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

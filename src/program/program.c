@@ -3,7 +3,6 @@
 #include <stdlib.h>
 
 #include "base/home.h"
-#include "base/version.h"
 #include "driver.h"
 #include "frame.h"
 #include "reward/reward_history.h"

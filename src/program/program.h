@@ -5,10 +5,6 @@
 #include "base/local.h"
 #include "loop/loop.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef struct orw_claim orw_claim;
 typedef struct orw_program {
     const char *name;
@@ -103,8 +99,6 @@ void orw_variant_clear(orw_variant *variant);
  * (analysis/lib/Repro/Runs.pm).
  */
 orw_status orw_program_about_run(const orw_program *program, const orw_variant *variant, orw_dictionary **about);
-/* run.method at run.alpha; orw_method_clear it. */
-orw_status orw_method_of_run(const orw_config *config, orw_method *method);
 /* What all runs of a sweep share. Borrowed but for base_row, which the caller frees. */
 typedef struct orw_run_frame {
     orw_program *program;
@@ -133,9 +127,5 @@ orw_status orw_program_go_on(const orw_program *program);
 /* body(context, variant) for every run on the basis at hand, or for those of them that --run names. */
 typedef orw_status (*orw_variant_body)(void *context, const orw_variant *variant);
 orw_status orw_program_sweep(orw_program *program, orw_variant_body body, void *context);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -11,6 +11,15 @@ const orw_option orw_run_options[] = {
      "its seed, which evaluation does not use; set by `seed` in its group", ORW_STAGE_FINETUNE},
     {.key = NULL}};
 
+static const orw_option *const finetune_tables[] = {orw_train_options,
+                                                    orw_pretrain_options,
+                                                    orw_solver_options,
+                                                    orw_method_options,
+                                                    orw_run_options,
+                                                    ORW_METHODS(ORW_METHOD_TABLE) orw_finetune_options,
+                                                    NULL};
+const orw_option_group orw_finetune_tables = {{.help = "the keys of fine-tuning"}, finetune_tables};
+
 bool orw_is_method(const char *name) {
     return orw_is_choice(&ORW_METHODS(METHOD_CHOICE)[1], name);
 }

@@ -7,22 +7,10 @@
 #include "data/data.h"
 #include "store/place.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* ---------------------------------------------------------------- one reward ------------------------------------ */
 
-/* Samples that are scored together, one shard or a piece of it, whatever the number of ranks. */
-typedef struct orw_scored {
-    int count;
-    int64_t first;         /* global index of the first of them; the others follow */
-    const float *x;        /* [count, H*W*C], in [-1, 1] */
-    const int *conditions; /* [count, condition width], what each was drawn under; NULL: nothing */
-} orw_scored;
-
 /* What whoever opens rewards can give them. Borrowed, also by the rewards that are opened. */
-typedef struct orw_reward_host {
+struct orw_reward_host {
     const orw_config *config;    /* with the rewards' keys */
     int height, width, channels; /* of a sample */
     const char *const *models;   /* roles of the models that there are, "classifier_a"; ends with NULL; NULL: none */
@@ -37,36 +25,9 @@ typedef struct orw_reward_host {
         *example; /* a condition like those of the samples to come, for a first try; needed where there are captions */
     void *context;
     const char *reads; /* rewards whose keys the host itself reads, asked for or not: "jpeg_size clip"; NULL: none */
-} orw_reward_host;
-
-enum { ORW_REWARD_NAME = 32, ORW_REWARD_IDENTITY = 40, ORW_REWARD_ARGUMENT = 1024 }; /* characters, with their end */
-
-typedef struct orw_reward orw_reward;
-struct orw_reward {
-    /* What the reward is. */
-    const char *name, *help;
-    const char *argument; /* what has to stand behind "NAME:", in words of a message; NULL: nothing may */
-    /* What it needs of its host. */
-    const char *model; /* the role of a model; NULL: none */
-    bool captions;     /* a caption of each sample */
-    unsigned channels; /* bit C: takes images of C channels; 0: of any number */
-    /* Before hours of work: ORW_ERR_INPUT for what would be refused later. NULL: nothing would. Not collective. */
-    orw_status (*check)(const orw_reward_host *host, const char *argument);
-    /* Makes a `state` from the argument and its keys, orw_NAME_options. NULL: it has none. Nothing may be executed
-     * before the first score. Not collective. */
-    orw_status (*open)(orw_reward *self, const orw_reward_host *host, const char *argument);
-    /* reward[count]: each a function of its own sample and caption alone, and always the same. The tape is free for use
-     * (not recording). Not collective. */
-    orw_status (*score)(const orw_reward *self, orw_tape *tape, const orw_scored *samples, float *reward);
-    /* The same in double precision, in place of `score`. */
-    orw_status (*score_double)(const orw_reward *self, orw_tape *tape, const orw_scored *samples, double *reward);
-    void (*close)(orw_reward *self); /* NULL: the state is one of malloc, or NULL */
-    /* What an open one holds. */
-    const orw_model *with; /* the model that it needs; borrowed */
-    void *state;
-    char label[ORW_REWARD_NAME];        /* names its columns: lower-case letters, digits, _; `open` may change it */
-    char identity[ORW_REWARD_IDENTITY]; /* what its numbers depend on beside keys: a digest; "": nothing */
 };
+
+enum { ORW_REWARD_ARGUMENT = 1024 }; /* characters, with their end */
 
 /* The register: a line for each reward NAME, which is a file in src/reward with orw_reward_NAME and the table of its
  * own keys, orw_NAME_options. The keys of the drivers and of `orw score`, and orw info, follow from it. */
@@ -99,22 +60,6 @@ int orw_reward_piece(const orw_reward *reward, const orw_config *config);
 void orw_reward_destroy(orw_reward **reward);
 
 /* ---------------------------------------------------------------- a configuration's rewards --------------------- */
-
-/* One part of a sum. */
-typedef struct orw_reward_part {
-    double weight;
-    char column[ORW_REWARD_NAME + 16];    /* "part_LABEL", "watched_LABEL", each label once */
-    char deviation[ORW_REWARD_NAME + 24]; /* "watched_LABEL_sd" */
-    orw_reward *reward;
-} orw_reward_part;
-/* The reward that is trained on, sum over its parts of weight times score, and behind them those that evaluations also
- * score (evaluate.rewards). */
-enum { ORW_MOST_REWARDS = 8 };
-typedef struct orw_rewards {
-    int count, trained; /* parts in all; the first `trained` make the reward */
-    bool owned;         /* are they destroyed with this? */
-    orw_reward_part part[ORW_MOST_REWARDS];
-} orw_rewards;
 
 /* The key `reward` of a driver, with its default there; and in a list of option tables those of all rewards. */
 #define ORW_REWARD_KEY(preset)                                                                                         \
@@ -153,7 +98,6 @@ orw_status orw_rewards_open(const orw_reward_host *host, orw_rewards *rewards);
 orw_status orw_rewards_parse(const char *key, const char *expression, const orw_reward_host *host,
                              orw_rewards *rewards);
 void orw_rewards_clear(orw_rewards *rewards);
-orw_rewards orw_rewards_only(orw_reward *reward); /* of weight 1; borrowed */
 /* each[count, parts], the scores of the first `parts`. Not collective. */
 orw_status orw_rewards_score(const orw_rewards *rewards, int parts, orw_tape *tape, const orw_scored *samples,
                              double *each);
@@ -180,9 +124,5 @@ orw_status orw_reward_table(int points, size_t D, const float *at, const float *
 int orw_nearest(int points, size_t D, const float *at, const float *x);
 /* quadratic: r(x) = <a, x> - c |x|^2 / 2, sums over the D coordinates. Copies a[D]. */
 orw_status orw_reward_quadratic(size_t D, const double *a, double c, orw_reward **reward);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

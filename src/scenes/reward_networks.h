@@ -7,10 +7,6 @@
 #include "fit/fit.h"
 #include "networks.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* What readers are trained on: two nouns in a relation or, where the options make nothing else, two cubes. Of `options`
  * the seed, the count, held_out and noise play no part. Both borrowed. */
 typedef struct orw_scene_data {
@@ -43,9 +39,5 @@ orw_status orw_train_preference(const orw_place *place, const orw_scene_data *da
 extern const orw_option orw_class_encoder_options[]; /* "class_encoder.*" */
 orw_status orw_train_class_encoder(const orw_place *place, const orw_dataset *data, const orw_dataset *test,
                                    orw_model *model);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -6,10 +6,6 @@
 
 #include "data/data.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* ---------------------------------------------------------------- sprites --------------------------------------- */
 
 enum {
@@ -182,9 +178,5 @@ void orw_class_caption_text(const orw_dataset *data, int number, char *text, siz
 /* The class that such a caption, or a noun alone, names. ORW_ERR_INPUT: an unknown noun (with the nearest known one),
  * more than one, a class that no image of `data` shows, a data set without nouns. */
 orw_status orw_class_named(const orw_dataset *data, const char *text, int *number);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

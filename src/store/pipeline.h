@@ -6,10 +6,6 @@
 
 #include "store.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* A folder with unet/, or with the config.json of a U-Net. */
 bool orw_is_pipeline(const char *folder);
 enum { ORW_JSON_TEXT = 512 };
@@ -36,9 +32,5 @@ orw_status orw_pipeline_save_config(const char *path, const orw_network *network
 bool orw_is_trainer_key(const char *key);
 /* The value of `key` in the file `path` as descriptions have it: lists with commas, "none" for null and []. */
 orw_status orw_json_as_text(const char *path, const char *key, const struct json_t *value, char text[ORW_JSON_TEXT]);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

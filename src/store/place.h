@@ -4,54 +4,20 @@
 
 #include "store.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 enum { ORW_PATH = 4096 }; /* characters of the longest path */
 
 /* A trained network with its values and its file's digest; owns both. */
-typedef struct orw_model {
+struct orw_model {
     orw_network *network;
     float *values;
     char digest[17];
-} orw_model;
+};
 void orw_model_clear(orw_model *model);
 
 /* ---------------------------------------------------------------- places ---------------------------------------- */
 
-/* Where a result goes, what it is, what is written beside it. Borrowed by all that take a place. */
-typedef struct orw_place {
-    const orw_comm *comm;
-    const orw_config *config;
-    char *directory;    /* of this result; made if missing */
-    char *identity;     /* lines "key = value" of everything that the result depends on: settings, parents' digests */
-    bool settings_only; /* the parents are not known yet: identities are compared without them */
-    const orw_dictionary *about; /* provenance; NULL: none */
-    bool only_looks;             /* orw_place_inspect changes nothing on disk */
-    const char *extend; /* a complete result that differs in this key alone, a number, goes on from its state.h5; NULL:
-                         * none does */
-    const char *const *columns; /* keys that the tables' columns come from, NULL behind the last; NULL: none */
-    bool foresees; /* nothing is made: fits only refuse the settings that they would refuse when their time has come */
-    bool allow_change; /* an interrupted result may go on with other settings; what changed is then in its provenance */
-    bool redo;         /* a result that other sources than `about` names have made, or begun, counts as another's */
-    /* Asked by orw_place_inspect before anything is changed in a directory whose result is not complete; may refuse.
-     * `moves`, on rank 0: a result of other settings lies there and has to make room. Collective. NULL: nobody to ask.
-     */
-    orw_status (*claim)(void *context, const struct orw_place *place, bool moves);
-    /* Told of what is kept, or gone on with, and was made by other sources than `about` names; may refuse. Collective.
-     * NULL: nobody to tell. */
-    orw_status (*other_code)(void *context, const struct orw_place *place, const char *sources);
-    void *context;
-} orw_place;
-/* What a run of fine-tuning depends on. */
-#define ORW_STAGES_OF_RUN ORW_STAGE_EVALUATE "|" ORW_STAGE_FINETUNE
 /* Keys whose default depends on the base model, and so is known only with the parents. */
 #define ORW_KEYS_OF_MODEL "finetune.clamp|solver.kind|solver.steps|solver.clip|solver.threshold"
-/* The keys that decide these stages (orw_config_identity) and then the lines of `parents`. Caller frees; NULL: no
- * memory. */
-char *orw_place_identity(const orw_config *config, const char *stages, const char *parents);
-
 typedef enum orw_place_state { ORW_PLACE_EMPTY, ORW_PLACE_INTERRUPTED, ORW_PLACE_COMPLETE } orw_place_state;
 /* Looks at the directory: complete if its file `final` carries the digest of the place's identity; interrupted if there
  * is a checkpoint (whose own identity is checked when it is loaded). Of a complete one the tables must be whole, too. A
@@ -124,9 +90,5 @@ orw_status orw_work_stop(orw_work *work);
 /* All rows are written, then the model as the place's result `name`, which says that all is there. Collective. */
 orw_status orw_work_finish(orw_work *work, const char *name, const orw_network *network, const float *values);
 void orw_work_close(orw_work *work); /* whatever the status was */
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -4,10 +4,6 @@
 
 #include "store.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* FOLDER/STEM.safetensors or its index, else those of the variant fp16, bf16 or fp32, else of the only other one; ""
  * where there is none. ORW_ERR_INPUT: several others. */
 orw_status orw_weights_find(const char *folder, const char *stem, char path[ORW_OUTPUT]);
@@ -18,9 +14,5 @@ orw_status orw_pretrained_open(const char *folder, orw_safetensors **file);
  * missing, of another shape, or not finite. */
 orw_status orw_pretrained_read(const orw_safetensors *file, const char *name, int rank, const int *shape,
                                float *numbers);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -13,10 +13,6 @@
 #include "table/tabular.h"
 #include <hdf5.h>
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* An HDF5 call that returns a negative value on failure: sets the error text (library's own message printing is off).
  */
 #define ORW_H5(call)                                                                                                   \
@@ -183,9 +179,6 @@ orw_status orw_model_save_small(const char *path, const orw_network *network, co
 /* From now on files of this network with adapters hold these alone, and name the model file `path` with this digest,
  * whose numbers, or (`rounded`) what its type of matrices made of them, are the frozen ones. */
 orw_status orw_model_rest_on(orw_network *network, const char *path, const char digest[17], bool rounded);
-/* Builds the network from the file; *values is allocated, caller frees. Missing, extra, mis-shaped parameters and a
- * wrong digest are named. `digest` (may be NULL) receives the file's digest as text for provenance. */
-orw_status orw_model_load(const char *path, orw_network **network, float **values, char digest[17]);
 /* A file of adapters names the model that they belong to, which is looked for there and beside the file; or it is
  * `base`. Missing, or another one: ORW_ERR_INPUT. NULL: as orw_model_load, which reads such files, too. */
 orw_status orw_model_load_on(const char *path, const char *base, orw_network **network, float **values,
@@ -282,9 +275,5 @@ orw_status orw_adapters_save_peft(const char *path, const orw_network *adapted, 
 #define ORW_COLUMN_AT(index, name, unit, help)  [index] = {#name, unit, help},
 #define ORW_COLUMN_ONE(index, name, unit, help) +1
 #define ORW_COLUMNS_ALL(LIST, count)            _Static_assert(0 LIST(ORW_COLUMN_ONE) == (count), "columns without a name")
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

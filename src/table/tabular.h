@@ -5,10 +5,6 @@
 
 #include "data/dataset.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* ---------------------------------------------------------------- columns --------------------------------------- */
 
 enum { ORW_MOST_COLUMNS = 4000, ORW_COLUMN_NAME = 100 }; /* bytes of a name, at most */
@@ -76,9 +72,5 @@ orw_status orw_columns_of_array(const char *shape, orw_columns **columns); /* "2
 const orw_array_shape *orw_columns_shape(const orw_columns *columns);      /* NULL: those of a table */
 size_t orw_columns_width(const orw_columns *columns);                      /* numbers in a row, of either kind */
 const double *orw_sheet_extra(const orw_sheet *sheet, const char *name);   /* NULL: it has none of that name */
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

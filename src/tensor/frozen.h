@@ -6,10 +6,6 @@
 
 #include "tensor.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 typedef struct orw_frozen {
     int outputs, inputs; /* N, K */
     float *numbers;      /* [orw_frozen_count], the caller's; in an order that holds for this CPU's kernels alone */
@@ -33,9 +29,5 @@ orw_tensor *orw_frozen_norm(orw_tape *tape, const orw_tensor *x, const float *af
  * values the last 2 `width` of kv[B,T,..] -> [B,Q,width]. `causal`: query i sees keys 0 to i. */
 orw_tensor *orw_frozen_attention(orw_tape *tape, const orw_tensor *q, const orw_tensor *kv, int width, int heads,
                                  bool causal);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

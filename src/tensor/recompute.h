@@ -5,10 +5,6 @@
 
 #include "tensor.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 #define ORW_PART_TENSORS 4
 
 /* Some operators, from `inputs` tensors to `outputs`. `run` may release what it is given, and must compute the same
@@ -31,9 +27,5 @@ void orw_tape_recompute(orw_tape *tape, const orw_part *part, orw_tensor *const 
  * made of must not have been discarded, even if that was an operator (*). */
 void orw_tape_forget(orw_tape *tape, orw_tensor *x);
 bool orw_tape_forgets(const orw_tensor *x); /* whether _forget would not keep it */
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -11,10 +11,6 @@
 
 #include "base/base.h"
 
-#ifdef __cplusplus
-extern "C" {
-#endif
-
 /* What numbers are stored as. Values in tensors, and all sums, are float32; of other types are operands of products and
  * numbers at rest. One table knows sizes and conversions. */
 typedef enum orw_type { ORW_F32, ORW_BF16, ORW_TYPES } orw_type;
@@ -27,16 +23,15 @@ typedef struct orw_type_traits {
 const orw_type_traits *orw_type_of(orw_type type);
 bool orw_type_find(const char *name, orw_type *type); /* false: no such type */
 
-typedef struct orw_tensor {
+struct orw_tensor {
     float *data;
     float *grad; /* same count: a leaf's, the caller's, which operators ADD to; of a result only while its operator's
                   * backward pass runs */
     int rank;    /* 0 (scalar) .. 4 */
     int shape[4];
-} orw_tensor;
+};
 size_t orw_tensor_count(const orw_tensor *x);
 
-typedef struct orw_tape orw_tape;
 orw_status orw_tape_create(orw_tape **tape);
 void orw_tape_destroy(orw_tape **tape);
 /* Forgets everything; with `record` operators that have an input with a gradient are remembered for the backward pass,
@@ -151,9 +146,5 @@ orw_tensor *orw_stop(orw_tape *tape, const orw_tensor *x); /* the same numbers, 
 /* ---- GEMM: C = alpha op(A) op(B) + beta C, row-major, leading dimensions in elements ---- */
 void orw_gemm(bool transpose_a, bool transpose_b, int m, int n, int k, float alpha, const float *a, int lda,
               const float *b, int ldb, float beta, float *c, int ldc);
-
-#ifdef __cplusplus
-}
-#endif
 
 #endif

@@ -2,17 +2,14 @@
 # headers.t - each public header stands alone, in C and in C++, without a warning; a C++ program links against the library.
 . "$ORW_ROOT/tests/tap.sh"
 
-# -I and -D as the library was built with; relative folders are the source tree's.
-options=$(tr ' ' '\n' < "$BUILD/flags" | sed -n "s,^-I\([^/]\),-I$ORW_ROOT/\1,p; /^-I\//p; /^-D/p" | sort -u)
-case $BUILD in "$ORW_ROOT"/*) ;; *) options="$options -I$BUILD/include" ;; esac
-mpi=$(mpicc --showme:compile 2> /dev/null || true)
+options=-I$ORW_ROOT/include
 warnings='-Wall -Wextra -Wshadow -Werror -fsyntax-only'
 
 for header in "$ORW_ROOT"/include/orw/*.h; do
     name=orw/$(basename "$header")
     printf '#include "%s"\n' "$name" > alone.c
     # shellcheck disable=SC2086
-    run mpicc -std=gnu11 $warnings $options alone.c
+    run cc -std=c11 $warnings $options alone.c
     is "$status" 0 "$name compiles alone as C" || tap_show errors "$err"
 done
 
@@ -25,13 +22,13 @@ for header in "$ORW_ROOT"/include/orw/*.h; do
     name=orw/$(basename "$header")
     printf '#include "%s"\n' "$name" > alone.cc
     # shellcheck disable=SC2086
-    run g++ -std=c++17 $warnings $options $mpi alone.cc
+    run g++ -std=c++17 $warnings $options alone.cc
     is "$status" 0 "$name compiles alone as C++" || tap_show errors "$err"
 done
 
 cat > program.cc << 'END'
-#include "base/base.h"
-int main() { return orw_edit_distance("flow", "glow") == 1 ? 0 : 1; }
+#include <orw/orw.h>
+int main() { return orw_error(ORW_ERR_INPUT, "%s", "x") == ORW_ERR_INPUT && *orw_error_text() == 'x' ? 0 : 1; }
 END
 sanitize=$(grep -o -e '-fsanitize=[a-z,]*' "$BUILD/flags" | head -n 1)
 # shellcheck disable=SC2086

@@ -1,15 +1,17 @@
 # shellcheck shell=sh
-# interface.t - orw.h and docs/library.md name the same interface, and the example program needs nothing else.
+# interface.t - orw.h declares the functions that docs/library.md names and no others, and the library hides the rest.
 . "$ORW_ROOT/tests/tap.sh"
 export LC_ALL=C
 names() { grep -ohE '\b(orw|ORW)_\w+' "$@" | sort -u; }
-example=$ORW_ROOT/tests/install/toy.c
-sed '/^#ifndef/,$d' "$ORW_ROOT/include/orw/orw.h" | names > interface
+cc -E -dD -P "$ORW_ROOT/include/orw/orw.h" > header
+names header > declared
+names "$ORW_ROOT/docs/library.md" > shown
+{ grep -v '^#' header | grep -oE '\borw_\w+\(' | tr -d '(' && echo orw_finetune_tables; } | sort -u > symbols
 
-is "$(names "$ORW_ROOT/docs/library.md" | comm -3 - interface)" "" "the page and the header have the same names"
-is "$(names "$example" | comm -23 - interface)" "" "the example uses only those"
-is "$(grep -o 'orw/[a-z_]*\.h' "$example")" orw/orw.h "through the one header"
-# shellcheck disable=SC2046 # the build's options are words
-(cd "$ORW_ROOT" && mpicc -E -dD $(tr ' ' '\n' < "$BUILD/flags" | grep '^-I') include/orw/orw.h) | names > declared
-is "$(comm -13 declared interface)" "" "which declares them all"
+is "$(comm -23 shown declared)" "" "the header has all that the page names"
+is "$(comm -23 symbols shown)" orw_finetune_tables "the page names every function of the header"
+is "$(names "$ORW_ROOT/tests/install/toy.c" | comm -23 - shown)" "" "the example uses only those"
+readelf --wide --symbols "$BUILD/liborw.a" | awk '$5 == "GLOBAL" && $6 == "DEFAULT" && $7 != "UND" && $8 !~ /^__odr_asan/ { print $8 }' | sort -u > exported
+is "$(comm -3 symbols exported)" "" "the library exports them and nothing else"
+is "$(cd "$ORW_ROOT/include" && find . -type f | sort | xargs)" "./orw/orw.h ./orw/reward_plugin.h" "two headers are public"
 done_testing

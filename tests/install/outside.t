@@ -59,7 +59,7 @@ is "$(completed _orw_finetune finetune x.conf --set weight.no)" weight.normalise
 is "$(completed _orw_finetune finetune x.conf --ext)" --extend "and of a driver's options"
 
 # ---- a program outside of the tree
-is "$(cd "$orw/include/orw" && grep -L 'programs should not use' ./*.h)" ./reward_plugin.h "the library's headers say what programs should not use"
+is "$(cd "$orw/include/orw" && echo *)" "orw.h reward_plugin.h" "two headers are installed"
 cp "$share/examples/toy.c" .
 [ "$(wc -l < toy.c)" -le 80 ]
 report $? "a program of at most 80 lines"
@@ -84,7 +84,7 @@ cc $sanitize -o toy toy.c $(pkg-config --cflags --libs orw) > cc.log 2>&1
 run ./toy result/
 like "$status:$err" "^0:warning: result/ was made with other settings: it is now result.replaced-1" "changed and built again, it does not keep the old result"
 if command -v g++ > /dev/null; then
-    printf '#include <orw/loop.h>\nint main(int n, char **words) { orw_comm *comm; return orw_comm_begin(&n, &words, &comm) == ORW_OK && !orw_comm_end(&comm, ORW_OK) ? 0 : 1; }\n' > plus.cc
+    printf '#include <orw/orw.h>\nint main(int n, char **words) { orw_comm *comm; return orw_comm_begin(&n, &words, &comm) == ORW_OK && !orw_comm_end(&comm, ORW_OK) ? 0 : 1; }\n' > plus.cc
     # shellcheck disable=SC2046,SC2086
     run g++ -std=c++17 $sanitize -o plus plus.cc $(pkg-config --cflags --libs orw)
     is "$status" 0 "and so does one in C++: $(tail -n 1 tap.err)"
@@ -92,7 +92,7 @@ else
     skip "g++ is not installed"
 fi
 if localedef -i de_DE -f UTF-8 "$PWD/de_DE.UTF-8" > made 2>&1; then
-    printf '#include <locale.h>\n#include <stdio.h>\n#include <orw/model.h>\nint main(void) { orw_network *network; setlocale(LC_ALL, ""); return orw_network_create(NULL, &network) == ORW_OK ? 0 : !puts(orw_error_text()); }\n' > comma.c
+    printf '#include <locale.h>\n#include <stdio.h>\n#include <orw/orw.h>\nint main(void) { orw_network *network; setlocale(LC_ALL, ""); return orw_network_create(NULL, &network) == ORW_OK ? 0 : !puts(orw_error_text()); }\n' > comma.c
     # shellcheck disable=SC2046,SC2086
     cc $sanitize -o comma comma.c $(pkg-config --cflags --libs orw) && run env LOCPATH="$PWD" LC_ALL=de_DE.UTF-8 ./comma
     like "$out" "^locale: its numbers are written with ',', expected '.'" "a program in a locale with a decimal comma is told so"
