@@ -1,4 +1,4 @@
-# stage-check.sh - the stage that runs the tests, and the Python that they need. Sourced by reproduce.sh and .ci/run.
+# stage-check.sh - the stage that runs the tests, and the Python that they need. Sourced by reproduce.sh.
 # shellcheck shell=bash disable=SC2154 # shares its variables with reproduce.sh
 
 # Debian packs venv apart from python3. Where apt cannot be used, only this subshell ends.

@@ -5,7 +5,7 @@ set -eu
 cd "$(dirname "$(readlink -f "$0")")/../.."
 where=${1:-build/oracles}
 python3 -m venv "$where"
-install() { "$where/bin/python" -m pip install --quiet --disable-pip-version-check --no-compile "$@"; }
+install() { "$where/bin/python" -m pip install --upgrade --quiet --disable-pip-version-check --no-compile "$@"; }
 # The second line has what the package orw needs, and POT for TorchCFM, whose other requirements are those of its training scripts.
 install torch diffusers transformers peft safetensors accelerate sentencepiece \
     cloudpickle h5py pandas threadpoolctl xxhash pot

@@ -100,7 +100,7 @@ is "$(digest again.h5)" "$(digest strong.h5)" "and it goes out and comes back"
 
 # ---- adapters of another program
 
-given=${ORW_REFERENCE:-}/mmdit-tiny
+given=${ORW_TEST_DATA:-}/reference/mmdit-tiny
 if [ -r "$given/lora.safetensors" ]; then
     "$orw" import "$given/weights.safetensors" base.h5 > /dev/null
     run "$orw" import "$given/lora.safetensors" adapted.h5 --base base.h5
@@ -148,7 +148,7 @@ PYTHON
         "$orw" export-weights adapted.h5 no.safetensors --adapters --merge
     fails "no tensor named" "a checkpoint in their place" "$orw" import merged.safetensors no.h5 --base base.h5
 else
-    skip "no reference data: mmdit-tiny"
+    skip "no ORW_TEST_DATA/reference/mmdit-tiny"
 fi
 fails "adapted.h5: adapters of another model, expected a whole one" "adapters are not rounded" "$orw" round adapted.h5 no.h5
 fails "no adapters found" "a model without" "$orw" export-weights transformer.h5 no.safetensors --adapters

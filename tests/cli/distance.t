@@ -3,7 +3,6 @@
 
 orw=$BUILD/bin/orw
 judge=$ORW_ROOT/data/models/mnist-classifier_b.h5
-[ -f "$judge" ] && [ -f "$ORW_ROOT/data/models/mnist.h5" ] || { skip "no data/models/mnist.h5 and its judge"; done_testing; }
 
 "$ORW_ROOT/tests/smoke" few > /dev/null
 digits=idx:few/digits,few/labels

@@ -60,8 +60,8 @@ like "$out" "^  import.sha256  *[0-9a-f]\{64\}$" "the model file tells where it 
 
 if command -v python3 > /dev/null; then python=yes; else python=; fi
 for network in unet-mnist unet-cifar-small unet-options mmdit-tiny mmdit-qknorm; do
-    given=${ORW_REFERENCE:-}/$network/weights.safetensors
-    if [ ! -r "$given" ]; then skip "no reference data: $network"; continue; fi
+    given=${ORW_TEST_DATA:-}/reference/$network/weights.safetensors
+    if [ ! -r "$given" ]; then skip "no ORW_TEST_DATA/reference/$network"; continue; fi
     run "$orw" import "$given" "$network.h5"
     is "$status" 0 "$network is imported: $err"
     run "$orw" export-weights "$network.h5" "$network.safetensors"

@@ -13,12 +13,11 @@ is "$(printf '%s\n' "$out" | wc -l)" 1 "one line"
 fails "nosuch/orw: no such program, expected orw" "no orw" env PYTHONPATH=without python3 "$peer" --orw nosuch/orw
 fails "clock cpu, expected --cores 1" "processor time of threads" env PYTHONPATH=without python3 "$peer" --orw "$BUILD/bin/orw" --clock cpu --cores 2
 
-if python3 -c 'import torch' 2> /dev/null; then
-    run python3 "$peer" --orw "$BUILD/bin/orw" --cases 'unet-quick/forward' --modes eager --seconds 0.05 --turns 1 --clock cpu
+if has_torch numpy; then
+    run "$torch_python" "$peer" --orw "$BUILD/bin/orw" --cases 'unet-quick/forward' --modes eager --seconds 0.05 --turns 1 --clock cpu
     is "$status" 0 "beside PyTorch: $err"
     like "$out" "^unet-quick${tab}forward${tab}[0-9.]*${tab}[0-9.]*${tab}[0-9.]*${tab}own.eager" "rates and their ratio"
 else
-    skip "this python3 has no torch"
-    skip "this python3 has no torch"
+    skip "no PyTorch: scripts/dev/oracles.sh installs it"
 fi
 done_testing

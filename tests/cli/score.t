@@ -3,8 +3,8 @@
 bytes() { awk '!/^#/ { printf "%d\t%d\n", $1, -1000 * $2 + 0.5 }' "$@"; }
 orw=$BUILD/bin/orw
 tab=$(printf '\t')
-cifar=${ORW_DATA:-/nowhere}/cifar10/train.bin
-sizes=${ORW_REFERENCE:-/nowhere}/jpeg-sizes.tsv
+cifar=${ORW_TEST_DATA:-}/data/cifar10/train.bin
+sizes=${ORW_TEST_DATA:-}/reference/jpeg-sizes.tsv
 
 if [ -f "$cifar" ] && [ -f "$sizes" ]; then
     run "$orw" score --reward jpeg_size --set reward.quality=95 --dataset "cifar10:$cifar" --count 500
@@ -17,7 +17,7 @@ if [ -f "$cifar" ] && [ -f "$sizes" ]; then
     run "$orw" score --reward jpeg_size --dataset "cifar10:$cifar" --first 499 --count 1
     is "$(bytes tap.out)" "$(tail -n 1 expected)" "--first; 95 is the default"
 else
-    skip "no ORW_DATA/cifar10/train.bin or no ORW_REFERENCE/jpeg-sizes.tsv"
+    skip "ORW_TEST_DATA lacks the photographs or their sizes"
 fi
 
 run "$orw" score --reward jpeg_size --dataset mnist:test --count 3
@@ -52,18 +52,14 @@ fails "--set: 'sprites.seed=2', but sprites:1:2 says so itself" "a setting that 
 fails "--set: 'scenes.nouns=3', but only scenes:SEED:COUNT has such settings, not sprites:1:2" "one of other images" "$orw" score --reward brightness --dataset sprites:1:2 --set scenes.nouns=3
 fails "model: 'model.h5', expected ROLE=FILE" "a model without a role" "$orw" score --reward even_digit --dataset mnist:test --model model.h5
 models=$ORW_ROOT/data/models
-if [ -f "$models/mnist-classifier_a.h5" ]; then
-    fails "--model: found two models for classifier_a, expected one" "two models for one role" \
-        "$orw" score --reward even_digit --dataset mnist:test --model classifier_a="$models/mnist-classifier_b.h5" --model classifier_a="$models/mnist-classifier_a.h5"
-    run "$orw" score --reward even_digit --dataset mnist:test --model classifier_a="$models/mnist-classifier_a.h5" --count 200
-    is "$status" 0 "even_digit by a classifier that comes with the source: $err"
-    # The first ten labels of the test part: 7 2 1 0 4 1 4 9 5 9.
-    is "$(awk 'NR > 1 && NR < 12 { printf "%d", ($2 > 0.5) }' tap.out)" 0101101000 "says which digits are even"
-    fails "is for images of 28 x 28 x 1, but those of sprites.* are 32 x 32 x 3" "a model for other images" \
-        "$orw" score --reward even_digit --dataset sprites:1:2 --model classifier_a="$models/mnist-classifier_a.h5"
-    fails "mnist.h5 holds a unet, expected a classifier" "a model of another kind" \
-        "$orw" score --reward even_digit --dataset mnist:test --model classifier_a="$models/mnist.h5"
-else
-    skip "no model of a classifier in data/models"
-fi
+fails "--model: found two models for classifier_a, expected one" "two models for one role" \
+    "$orw" score --reward even_digit --dataset mnist:test --model classifier_a="$models/mnist-classifier_b.h5" --model classifier_a="$models/mnist-classifier_a.h5"
+run "$orw" score --reward even_digit --dataset mnist:test --model classifier_a="$models/mnist-classifier_a.h5" --count 200
+is "$status" 0 "even_digit by a classifier that comes with the source: $err"
+# The first ten labels of the test part: 7 2 1 0 4 1 4 9 5 9.
+is "$(awk 'NR > 1 && NR < 12 { printf "%d", ($2 > 0.5) }' tap.out)" 0101101000 "says which digits are even"
+fails "is for images of 28 x 28 x 1, but those of sprites.* are 32 x 32 x 3" "a model for other images" \
+    "$orw" score --reward even_digit --dataset sprites:1:2 --model classifier_a="$models/mnist-classifier_a.h5"
+fails "mnist.h5 holds a unet, expected a classifier" "a model of another kind" \
+    "$orw" score --reward even_digit --dataset mnist:test --model classifier_a="$models/mnist.h5"
 done_testing

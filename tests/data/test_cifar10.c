@@ -92,7 +92,7 @@ static void test_subset(const char *place) {
     orw_dataset *d = NULL;
     setenv("ORW_DATA", place, 1);
     if (orw_cifar10_load(NULL, true, &d) != ORW_OK || d->count != 8068) {
-        skip("ORW_DATA holds no subset of 8,068 images");
+        skip("ORW_TEST_DATA holds no subset of 8,068 images");
         orw_dataset_destroy(&d);
         return;
     }
@@ -111,16 +111,16 @@ static void test_subset(const char *place) {
 }
 
 int main(void) {
-    const char *given = getenv("ORW_DATA");
+    const char *given = getenv("ORW_TEST_DATA");
     char place[4096];
-    snprintf(place, sizeof place, "%s", given ? given : "");
+    snprintf(place, sizeof place, "%s/data", given ? given : "");
     unsetenv("ORW_DATA");
     test_file();
     test_layouts();
     test_bad();
-    if (*place)
+    if (given)
         test_subset(place);
     else
-        skip("no ORW_DATA");
+        skip("no ORW_TEST_DATA");
     return done_testing();
 }

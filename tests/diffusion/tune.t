@@ -42,6 +42,7 @@ exists stopped/$weights "an export that was killed at its first card is complete
 mkdir -p fetched/models
 cp -r model fetched/models/tiny
 printf 'repository some/net\nlicence mit\n' > fetched/models/tiny.files
+# shellcheck disable=SC2030
 (ORW_DATA=$PWD/fetched base=tiny && export ORW_DATA && tune --out hub --set experiment.name=other > log 2>&1)
 like "$(tr '\n' ' ' < hub/pipeline/README.md)" 'base_model: some/net .*licence (mit)' "the card names a fetched model as the Hub does, whatever the experiment's name"
 cache=$PWD/my-models--old/models--an-owner--a-net
@@ -77,7 +78,8 @@ run tune --out solver --prepare --set solver.kind=euler
 like "$(variate solver)" ' 0$' "a solver of the user's keeps its steps"
 run tune --out method --prepare --set run.main.method=control
 like "$(variate method)" ' 0$' "and so does another method"
-if [ -d "$ORW_ROOT/data/models/siglip-base" ]; then
+# shellcheck disable=SC2031 # the value from before that subshell is meant
+if [ -d "${ORW_DATA:-$ORW_ROOT/data}/models/siglip-base" ]; then
     score() { "$orw" tune ./model --text "a photo of an animal" --prepare "$@" > log 2>&1 && sed -n 's/^clip.score = //p; s/^clip.against.*/rivals/p' "$2/tune.conf" | xargs; }
     is "$(score --out text), $(score --out cosine --set clip.score=cosine)" "contrast rivals, cosine" "a text has rivals, unless the user chooses its score"
     warns() { score "$@" > /dev/null && grep -c 'mode collapse' log; }

@@ -4,9 +4,9 @@
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
 data=${ORW_DATA:-$ORW_ROOT/data}
-images=$(find "${ORW_PHOTOGRAPHS:-$data}/cifar10/" -name test.bin -o -name test_batch.bin 2> /dev/null | head -n 1)
+images=$(find "${ORW_TEST_DATA:-}/data/cifar10/" "$data/cifar10/" -name test.bin -o -name test_batch.bin 2> /dev/null | head -n 1)
 [ -d "$data/models/dinov2-small" ] || skip_all "no weights: data/fetch dinov2-small"
-[ -n "$images" ] || skip_all "no photographs: data/fetch cifar10"
+[ -n "$images" ] || skip_all "no photographs: data/fetch cifar10, or ORW_TEST_DATA"
 part() { # part FIRST COUNT NOISE: records, with uniform noise of up to NOISE levels either way
     perl -e 'my ($first, $count, $noise) = @ARGV; srand 1; seek STDIN, 3073 * $first, 0;
         for (1 .. $count) { read STDIN, my $record, 3073; my ($label, @bytes) = unpack "C*", $record;

@@ -10,7 +10,7 @@ sprites="$BUILD/bin/compression $ORW_ROOT/experiments/compression/smoke.conf --s
 tiny='--stage base --set pretrain.updates=3 --set pretrain.batch=8'
 digest() { "$orw" info "$1" | sed -n 's/^  parameters@xxh64  *//p'; }
 identity() { "$orw" export --provenance "$1" | awk -F '\t' '$1 == "identity" { gsub(/\\n/, "\n", $2); print $2 }'; }
-photographs=${ORW_PHOTOGRAPHS:-/nowhere}
+photographs=${ORW_TEST_DATA:-/nowhere}/data
 unset ORW_DATA
 
 # ---- what is there
@@ -46,7 +46,7 @@ for file in "$ORW_ROOT"/data/models/*.h5; do
     unset ORW_DATA
     if [ "$conf" = cifar10 ] || [ "$conf" = photos ]; then
         if [ ! -e "$photographs/cifar10" ]; then
-            skip "no ORW_PHOTOGRAPHS/cifar10: data/models/$name.h5 is not tried"
+            skip "no ORW_TEST_DATA/data/cifar10: data/models/$name.h5 is not tried"
             continue
         fi
         export ORW_DATA="$photographs"

@@ -1,6 +1,6 @@
 /* test_parity.c - what PyTorch computed with three of TorchCFM's U-Nets and two transformers of Stable Diffusion 3 (v,
  * stages, losses, gradients, samplers, Adam, adapters), through `orw parity`: one check per line that it prints. Needs
- * the reference folders ($ORW_REFERENCE) and the built command.
+ * the reference folders ($ORW_TEST_DATA/reference) and the built command.
  */
 #include "../tap.h"
 
@@ -115,14 +115,13 @@ int main(int argc, char **argv) {
     ok(status_of(command, "") == 2, "no folder: status 2");
     ok(status_of(command, "/nowhere") == 2, "a missing folder: status 2");
     ok(status_of(command, "--what /nowhere") == 2, "an unknown argument: status 2");
-    const char *reference = getenv("ORW_REFERENCE");
-    if (!reference) reference = "../shared/reference";
+    const char *reference = getenv("ORW_TEST_DATA");
     for (size_t i = 0; i < sizeof folders / sizeof *folders; i++) {
-        snprintf(folder, sizeof folder, "%s/%s", reference, folders[i].name);
+        snprintf(folder, sizeof folder, "%s/reference/%s", reference ? reference : "", folders[i].name);
         if (access(folder, R_OK) == 0)
             check_folder(command, folder, folders[i].transformer, folders[i].adapters);
         else
-            skip("no reference data: set ORW_REFERENCE to their folder");
+            skip("no ORW_TEST_DATA/reference");
     }
     return done_testing();
 }

@@ -93,13 +93,13 @@ fi
 
 # ---- the real one
 model=siglip-base
-images=cifar10:${ORW_PHOTOGRAPHS:-}/cifar10/test.bin
-cosines=${ORW_REFERENCE:-}/siglip/cosines.tsv
+images=cifar10:${ORW_TEST_DATA:-}/data/cifar10/test.bin
+cosines=${ORW_TEST_DATA:-}/reference/siglip/cosines.tsv
 if pieces && [ -f "$cosines" ] && [ -f "${images#*:}" ] && [ -d "${ORW_DATA:-$ORW_ROOT/data}/models/$model" ]; then
     grep "a photo of a dog" "$cosines" | cut -f 3 > expected
     run score --set "$dog" --count 8
     agrees "the cosines of photographs" 2e-4
 else
-    skip "siglip-base, CIFAR-10 or the reference's cosines are not there"
+    skip "siglip-base, or the photographs and cosines of ORW_TEST_DATA, are not there"
 fi
 done_testing
