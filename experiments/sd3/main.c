@@ -182,11 +182,11 @@ static void close_experiment(experiment *self) {
 static orw_status run_all(orw_program *program) {
     experiment self = {.program = program, .runs = {.program = program}};
     orw_status status = orw_comm_agree(program->comm, open_prompts(&self));
-    if (status == ORW_OK) status = orw_program_look_ahead(program, orw_run_sweep, &self.runs);
+    if (status == ORW_OK) status = orw_program_validate(program, orw_run_sweep, &self.runs);
     if (status == ORW_OK) status = orw_comm_agree(program->comm, open_models(&self));
     if (status == ORW_OK) status = open_rewards(&self);
     if (status == ORW_OK) frame_runs(&self);
-    if (status == ORW_OK && self.words.count && orw_program_stage(program, "rewards") && !program->only_looks)
+    if (status == ORW_OK && self.words.count && orw_program_stage(program, "rewards") && !orw_is_dry_run(program->mode))
         status = orw_prompts_encode(program->comm, &self.encoders, &self.words, self.table.network, self.table.values);
     if (status == ORW_OK && orw_program_stage(program, "rewards")) status = orw_run_base(&self.runs);
     if (status == ORW_OK && orw_program_stage(program, "finetune")) status = orw_run_sweep(&self.runs);

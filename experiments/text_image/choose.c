@@ -86,7 +86,7 @@ orw_status choose_prompts(experiment *self) {
     ORW_LOCAL(orw_variant_clear) orw_variant base = {0};
     ORW_LOCAL(orw_free) double *row = NULL;
     if (is_by_rule(self)) {
-        ORW_CALL(orw_variant_base(config, &base));
+        ORW_CALL(orw_variant_base(self->program, config, &base));
         const policy_look at = {.variant = &base,
                                 .sub = "prompts",
                                 .stages = PROMPTS_STAGES,
@@ -96,7 +96,7 @@ orw_status choose_prompts(experiment *self) {
         ORW_CALL(look_at(self, at, &self->base, &self->candidates, &row));
         ORW_CALL(choose(self, row + ORW_EVALUATION_COMMON + FIRST_PROMPT));
     }
-    if (self->program->only_looks) return ORW_OK;
+    if (orw_is_dry_run(self->program->mode)) return ORW_OK;
     log_prompts(self, &self->chosen, "prompt", " (not in pre-training)");
     log_prompts(self, &self->others, "held-out prompt", "");
     return ORW_OK;

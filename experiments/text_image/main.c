@@ -27,7 +27,7 @@ static orw_status run_sweep(void *context) {
 static orw_status look_at_base(experiment *self) {
     const orw_config *config = self->program->config;
     ORW_LOCAL(orw_variant_clear) orw_variant base = {0};
-    ORW_CALL(orw_variant_base(config, &base));
+    ORW_CALL(orw_variant_base(self->program, config, &base));
     const policy_look at = {.variant = &base,
                             .sub = ORW_FORMAT("runs/%s", base.name),
                             .stages = ORW_STAGE_EVALUATE,
@@ -36,7 +36,7 @@ static orw_status look_at_base(experiment *self) {
                             .seed = orw_config_int(config, "evaluate.seed")};
     ORW_CALL(look_at(self, at, &self->base, &self->chosen, &self->base_row));
     ORW_CALL(look_at_others(self, &base, &self->base));
-    return self->program->only_looks ? ORW_OK : look_at_true_scenes(self);
+    return orw_is_dry_run(self->program->mode) ? ORW_OK : look_at_true_scenes(self);
 }
 
 static orw_status run_all(orw_program *program) {
@@ -44,8 +44,8 @@ static orw_status run_all(orw_program *program) {
     ORW_CALL(open_scenes(&self));
     ORW_CALL(open_prompts(&self));
     ORW_CALL(check_rewards(&self));
-    ORW_CALL(orw_program_look_ahead(program, check_models, &self));
-    ORW_CALL(orw_program_look_ahead(program, run_sweep, &self));
+    ORW_CALL(orw_program_validate(program, check_models, &self));
+    ORW_CALL(orw_program_validate(program, run_sweep, &self));
     if (orw_program_stage(program, "base")) ORW_CALL(make_base(&self));
     if (!orw_program_stage(program, "rewards")) return ORW_OK;
     ORW_CALL(make_readers(&self));

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "text_image.h"
 
 /* What is run or looked at: a policy under prompts and rewards, and what that depends on besides the policy. */
@@ -98,7 +97,8 @@ orw_status run_one(void *context, const orw_variant *variant) {
     const char *stages = adapters ? LORA_STAGES : ORW_STAGES_OF_RUN, *sub = ORW_FORMAT("runs/%s", variant->name);
     if (adapters && rank > width)
         return orw_error(ORW_ERR_INPUT, "lora.rank: found %d, expected 1 .. %d (model.trunk_width)", rank, width);
-    if (self->program->looks_ahead) return orw_run_foresee(self->program, variant, sub, stages, "", self->chosen.count);
+    if (self->program->mode == ORW_MODE_VALIDATE)
+        return orw_run_validate(self->program, variant, sub, stages, "", self->chosen.count);
     if (adapters && !self->adapted.network) ORW_CALL(make_adapted(self));
     const orw_model *from = adapters ? &self->adapted : &self->base;
     const orw_rewards rewards = rewards_of(self, config);
@@ -108,7 +108,7 @@ orw_status run_one(void *context, const orw_variant *variant) {
     ORW_CALL(frame_of(self, from, &self->chosen, &rewards, &frame));
     frame.base_row = self->base_row;
     ORW_CALL(orw_run_one(&frame, variant, stages));
-    if (orw_mode_of(config) == ORW_MODE_ESTIMATE) return look_at_others(self, variant, from);
+    if (self->program->mode == ORW_MODE_ESTIMATE) return look_at_others(self, variant, from);
     const char *path = ORW_FORMAT("%s/%s/policy.h5", self->program->output, sub);
     ORW_CALL(orw_model_load(path, &policy.network, &policy.values, policy.digest));
     return look_at_others(self, variant, &policy);

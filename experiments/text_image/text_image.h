@@ -50,7 +50,7 @@ orw_status open_scenes(experiment *self);
 orw_status check_rewards(experiment *self);
 orw_status make_base(experiment *self);
 orw_status make_readers(experiment *self);
-orw_status check_models(void *self); /* for orw_program_look_ahead */
+orw_status check_models(void *self); /* for orw_program_validate */
 /* The network that fine-tuning starts from: the base, or the base with adapters. */
 orw_status make_adapted(experiment *self);
 void close_experiment(experiment *self);

@@ -84,8 +84,8 @@ orw_status results_replay(theory *self, bool *done) {
     bool *failed = &self->program->checks_failed;
     *done = false;
     ORW_CALL(open_place(self, &place));
-    if (!self->program->only_looks) place.claim = NULL; /* others make room for ours when there are ours */
-    place.only_looks = true;
+    if (!orw_is_dry_run(self->program->mode)) place.claim = NULL; /* others make room for ours when there are ours */
+    place.mode = ORW_MODE_INSPECT;
     ORW_CALL(orw_place_inspect(&place, "run.h5", &state));
     if (state != ORW_PLACE_COMPLETE) return ORW_OK;
     const char *path = ORW_FORMAT("%s/run.h5", place.directory);

@@ -257,6 +257,14 @@ void orw_method_clear(orw_method *method);
 
 /* ---------------------------------------------------------------- fine-tuning ------------------------------------- */
 
+/* What a pass through an experiment does. Only the first one writes results. */
+typedef enum orw_mode {
+    ORW_MODE_RUN,
+    ORW_MODE_VALIDATE, /* refuses the settings that training would refuse later */
+    ORW_MODE_INSPECT,  /* a dry run that finds out which results are complete */
+    ORW_MODE_ESTIMATE  /* a dry run that times each step; models that would be trained keep their initial values */
+} orw_mode;
+
 /* Where a result goes, what it is, what is written beside it. Borrowed by all that take a place. */
 typedef struct orw_place {
     const orw_comm *comm;
@@ -265,11 +273,11 @@ typedef struct orw_place {
     char *identity;     /* lines "key = value" of everything that the result depends on: settings, parents' digests */
     bool settings_only; /* the parents are not known yet: identities are compared without them */
     const orw_dictionary *about; /* provenance; NULL: none */
-    bool only_looks;             /* orw_place_inspect changes nothing on disk */
+    orw_mode mode;
+    struct orw_estimator *estimator; /* receives the costs in ORW_MODE_ESTIMATE */
     const char *extend; /* a complete result that differs in this key alone, a number, goes on from its state.h5; NULL:
                          * none does */
     const char *const *columns; /* keys that the tables' columns come from, NULL behind the last; NULL: none */
-    bool foresees; /* nothing is made: fits only refuse the settings that they would refuse when their time has come */
     bool allow_change; /* an interrupted result may go on with other settings; what changed is then in its provenance */
     bool redo;         /* a result that other sources than `about` names have made, or begun, counts as another's */
     /* Asked by orw_place_inspect before anything is changed in a directory whose result is not complete; may refuse.

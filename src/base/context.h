@@ -7,14 +7,6 @@
 
 #include "base.h"
 
-/* What a pass through a driver does. Only the first one writes results. */
-typedef enum orw_mode {
-    ORW_MODE_RUN,
-    ORW_MODE_VALIDATE, /* refuses the settings that training would refuse later */
-    ORW_MODE_INSPECT,  /* finds out which results are complete */
-    ORW_MODE_ESTIMATE  /* times a few samples of each step; models that would be trained keep their initial values */
-} orw_mode;
-
 /* Samples to try a reward on before any training. */
 typedef struct orw_trial {
     const float *samples; /* [count], at least two; borrowed. NULL: zeros */
@@ -39,12 +31,9 @@ static inline void orw_score_list_clear(orw_score_list *list) {
 typedef struct orw_context {
     orw_mode mode;                             /* set by orw_program_set_mode */
     const orw_config *common;                  /* the configuration without the keys that groups set */
-    struct orw_job_table *table;               /* receives what inspecting and estimating find; may be NULL */
-    struct orw_estimator *estimator;           /* in ORW_MODE_ESTIMATE */
     orw_trial trial;                           /* these two are set by orw_space_prepare_rewards */
     char *columns;                             /* the text of the samples' orw_columns; NULL: they have none */
     struct orw_reward_history *reward_history; /* set by orw_program_check_rewards */
-    const char *redo;                          /* --redo; NULL: none */
     bool keep_scores;                          /* --keep-scores */
     /* For a budget of reward calls (src/program/scores.c). */
     struct orw_score_cache *score_cache; /* NULL: there is no budget */

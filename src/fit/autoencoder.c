@@ -192,7 +192,8 @@ orw_status orw_train_autoencoder(const orw_place *place, const orw_dataset *data
                                  orw_model *model) {
     training self = {.place = place, .data = data, .test = test};
     const orw_fit_recipe recipe = {&self, &self.field, describe, NULL, accept, finish};
-    if (place->foresees && orw_model_is_given(place->config, SECTION ".init")) { /* the flow's shape depends on it */
+    if (place->mode == ORW_MODE_VALIDATE &&
+        orw_model_is_given(place->config, SECTION ".init")) { /* the flow's shape depends on it */
         char path[ORW_PATH];
         const orw_status status = orw_given_load(place->config, SECTION ".init", path, model);
         return orw_comm_agree(place->comm, status == ORW_OK ? accept(&self, path, model->network) : status);

@@ -100,9 +100,10 @@ static orw_status time_step(orw_estimator *estimator, const orw_network *network
                             unit);
 }
 
-orw_status orw_cost_add_updates(const orw_config *config, const char *section, const orw_network *network,
-                                double updates, orw_unit_cost gradient, int vectors, double other_bytes) {
-    orw_estimator *estimator = orw_context_of(config)->estimator;
+orw_status orw_cost_add_updates(const orw_place *place, const char *section, const orw_network *network, double updates,
+                                orw_unit_cost gradient, int vectors, double other_bytes) {
+    const orw_config *config = place->config;
+    orw_estimator *estimator = place->estimator;
     const char *key = ORW_FORMAT("%s.optimiser", section);
     const double sums = floor(log2(orw_config_int(config, "parallel.shards"))) + 1; /* on one rank, which has most */
     orw_unit_cost adamw, step;
@@ -148,13 +149,13 @@ static orw_status time_gradient(orw_estimator *estimator, const orw_fit *fit, in
 /* A model that several groups of runs start from is trained once. */
 orw_status orw_cost_add_fit(const orw_fit *fit) {
     const orw_config *config = fit->place->config;
-    orw_estimator *estimator = orw_context_of(config)->estimator;
+    orw_estimator *estimator = fit->place->estimator;
     const int batch = orw_config_int(config, ORW_FORMAT("%s.batch", fit->section)),
               shard = batch / orw_config_int(config, "parallel.shards");
     orw_unit_cost unit;
     if (orw_cost_recall(estimator, fit->place->directory, &unit)) return ORW_OK;
     ORW_CALL(time_gradient(estimator, fit, shard, &unit));
-    return orw_cost_add_updates(config, fit->section, fit->network,
+    return orw_cost_add_updates(fit->place, fit->section, fit->network,
                                 orw_config_int(config, ORW_FORMAT("%s.updates", fit->section)),
                                 (orw_unit_cost){batch * unit.seconds, shard * unit.bytes}, 1, 0);
 }

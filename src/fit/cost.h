@@ -2,7 +2,6 @@
 #ifndef ORW_FIT_COST_H
 #define ORW_FIT_COST_H
 
-#include "base/context.h"
 #include "fit.h"
 
 typedef struct orw_cost {
@@ -13,7 +12,7 @@ typedef struct orw_cost {
     double uncounted;         /* samples that the user's own programs score */
 } orw_cost;
 
-/* In ORW_MODE_ESTIMATE, training and evaluation add their cost to the estimator of their configuration's context. */
+/* In ORW_MODE_ESTIMATE, training and evaluation add their cost to the estimator of their place. */
 typedef struct orw_estimator {
     const orw_comm *comm;
     orw_cost *cost;          /* of the current job */
@@ -37,8 +36,8 @@ double orw_cpu_seconds(void);
 
 /* Adds so many updates by the optimiser of `section`, each with a gradient that costs `gradient` in all, of which one
  * shard's tape is held. `vectors`: copies of the weights on a node, beside the one that the process has now. */
-orw_status orw_cost_add_updates(const orw_config *config, const char *section, const orw_network *network,
-                                double updates, orw_unit_cost gradient, int vectors, double other_bytes);
+orw_status orw_cost_add_updates(const orw_place *place, const char *section, const orw_network *network, double updates,
+                                orw_unit_cost gradient, int vectors, double other_bytes);
 void orw_cost_hold(orw_estimator *estimator, double bytes); /* so many at once, beside what the process has now */
 /* The training of a model, whose field has its initial values. */
 orw_status orw_cost_add_fit(const orw_fit *fit);

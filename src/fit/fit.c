@@ -151,7 +151,7 @@ static orw_status run(const orw_fit *fit, const orw_fit_recipe *recipe, float **
     return status;
 }
 
-/* With `untrained` everything but the fit itself. It gets the network: where the place foresees without values, else,
+/* With `untrained` everything but the fit itself. It gets the network: in ORW_MODE_VALIDATE without values, else,
  * for its cost, with the initial ones. */
 static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_model *untrained) {
     orw_fit fit = *asked;
@@ -182,7 +182,7 @@ static orw_status make(const orw_fit *asked, const orw_fit_recipe *recipe, orw_m
         status = run(&fit, recipe, &values);
         goto done;
     }
-    if (orw_mode_of(fit.place->config) == ORW_MODE_ESTIMATE) {
+    if (fit.place->mode == ORW_MODE_ESTIMATE) {
         orw_network_initialise(network, orw_section_seed(fit.place->config, fit.section), values);
         ORW_TRY(status, orw_cost_add_fit(&fit), done);
         untrained->values = values;
@@ -199,7 +199,7 @@ done:
 
 /* Errors of a description name its keys, "groups"; the place says whose they are. Of a U-Net the user set
  * "model.groups". */
-static orw_status foresee(const orw_fit *fit, const orw_fit_recipe *recipe, orw_model *model) {
+static orw_status without_training(const orw_fit *fit, const orw_fit_recipe *recipe, orw_model *model) {
     const orw_status status = make(fit, recipe, model);
     if (status != ORW_ERR_INPUT) return status;
     char reason[1024];
@@ -215,15 +215,16 @@ orw_status orw_fit_or_load(const orw_fit *fit, const orw_fit_recipe *recipe, orw
     orw_place_state state;
     char path[ORW_PATH];
     *model = (orw_model){.network = NULL};
-    if (fit->place->foresees)
-        return orw_model_is_given(fit->place->config, fit->init) ? ORW_OK
-                                                                 : orw_comm_agree(comm, foresee(fit, recipe, model));
+    if (fit->place->mode == ORW_MODE_VALIDATE)
+        return orw_model_is_given(fit->place->config, fit->init)
+                   ? ORW_OK
+                   : orw_comm_agree(comm, without_training(fit, recipe, model));
     if (orw_model_is_given(fit->place->config, fit->init)) {
         ORW_CALL(orw_given_take(fit, recipe, model));
         orw_network_round(model->network, fit->precision);
         return ORW_OK;
     }
-    if (orw_mode_of(fit->place->config) == ORW_MODE_ESTIMATE) return foresee(fit, recipe, model);
+    if (fit->place->mode == ORW_MODE_ESTIMATE) return without_training(fit, recipe, model);
     ORW_CALL(orw_place_path(fit->place, "model.h5", path, sizeof path));
     ORW_CALL(orw_place_inspect(fit->place, "model.h5", &state));
     if (state != ORW_PLACE_COMPLETE) ORW_CALL(orw_comm_agree(comm, make(fit, recipe, NULL)));

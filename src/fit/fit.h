@@ -98,7 +98,7 @@ typedef struct orw_fit_recipe {
     orw_status (*finish)(void *context);
 } orw_fit_recipe;
 /* The model of a place: read back from DIRECTORY/model.h5 if that is complete, else described, fitted - going on from a
- * checkpoint if there is one - and saved, with run.h5 beside it (table "metrics"). Where the place foresees, the model
+ * checkpoint if there is one - and saved, with run.h5 beside it (table "metrics"). In ORW_MODE_VALIDATE the model
  * has a network without values, or none if it is given. Collective. */
 orw_status orw_fit_or_load(const orw_fit *fit, const orw_fit_recipe *recipe, orw_model *model);
 /* The same for a network that is fitted as the keys of `section` say, unless SECTION.init names one to take; every 50

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "base/named.h"
 #include "initial_model.h"
 #include "model/latent.h"
@@ -242,7 +241,7 @@ orw_status orw_given_take(const orw_fit *fit, const orw_fit_recipe *recipe, orw_
     if (status == ORW_OK) status = tell_origin(place, origin, about);
     status = orw_comm_agree(place->comm, status);
     if (status == ORW_OK) orw_log("%s: %s (%s) needs no pre-training", fit->init, path, model->digest);
-    if (status == ORW_OK && orw_mode_of(place->config) != ORW_MODE_ESTIMATE)
+    if (status == ORW_OK && place->mode != ORW_MODE_ESTIMATE)
         status = keep(fit, recipe, (orw_field){model->network, model->values}, model->digest, about);
     orw_dictionary_destroy(&about);
     orw_dictionary_destroy(&origin);

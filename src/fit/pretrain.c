@@ -95,7 +95,7 @@ static orw_status check(void *context) {
     if (self->law.optimal) ORW_CALL(check_shards(self->config));
     if (!self->teacher) orw_pretraining_check_coupling(self, self->law.optimal); /* else the teacher's counts */
     if (wanted) ORW_CALL(orw_pretraining_check_guidance(self, self->dropout));
-    if (!self->latents.autoencoder.network || self->foresees) return ORW_OK;
+    if (!self->latents.autoencoder.network || self->mode == ORW_MODE_VALIDATE) return ORW_OK;
     return orw_latents_encode(&self->latents, self->data, self->data->count, self->flip);
 }
 
@@ -120,7 +120,7 @@ orw_type orw_model_precision(const orw_config *config) {
 }
 
 static orw_status run(const orw_place *place, orw_pretraining *self, orw_model *model) {
-    self->foresees = place->foresees;
+    self->mode = place->mode;
     const orw_config *config = self->config = place->config;
     self->law = orw_flow_law_read(config);
     self->seed = (uint64_t)orw_config_int(config, "pretrain.seed");

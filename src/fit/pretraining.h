@@ -27,7 +27,8 @@ typedef struct orw_pretraining {
     orw_order order; /* of the data set */
     uint64_t seed;
     double dropout; /* share of the samples that lose their condition */
-    bool flip, foresees;
+    bool flip;
+    orw_mode mode;
     int64_t update;
     orw_teacher *teacher; /* NULL: none */
 } orw_pretraining;

@@ -31,7 +31,7 @@ void orw_pretraining_check_coupling(const orw_pretraining *self, bool optimal) {
         orw_config_has(config, "weight.control_variate") && orw_config_real(config, "weight.control_variate") > 0;
     const bool left_to_chance =
         orw_config_has(config, "sampler.kind") && strcmp(orw_config_text(config, "sampler.kind"), "sde") == 0;
-    if (!optimal || self->foresees || !(sweeps || varied || left_to_chance)) return;
+    if (!optimal || self->mode == ORW_MODE_VALIDATE || !(sweeps || varied || left_to_chance)) return;
     orw_warn("pretrain.coupling: the base model learnt from optimally coupled pairs, fine-tuning pairs independently: "
              "by that alone its samples lose variety, or leave where they should tend; expected independent");
 }
@@ -157,7 +157,7 @@ static orw_status go_on(const orw_fit *from_nothing, const orw_fit_recipe *recip
     orw_status status = orw_given_load(place.config, ORW_KEY_START, path, &start);
     if (status == ORW_OK) status = check_start(recipe->context, recipe, path, start.network);
     if (status == ORW_OK) status = orw_pretraining_check_elsewhere(&place, ORW_KEY_START, path);
-    if (status == ORW_OK && !place.foresees) status = tell_classes(&place);
+    if (status == ORW_OK && place.mode != ORW_MODE_VALIDATE) status = tell_classes(&place);
     char *identity = status == ORW_OK ? identity_from(place.identity, start.digest) : NULL;
     if (status == ORW_OK && !identity) status = orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
     status = orw_comm_agree(place.comm, status);

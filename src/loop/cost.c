@@ -8,7 +8,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "base/local.h"
 #include "best.h"
 #include "model/latent.h"
@@ -226,7 +225,7 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const double samples = batch * (D + image + 2 * rollout) * sizeof(float);
     self->estimator->cost->update = fmax(self->estimator->cost->update, batch * each.decode.seconds);
     const double held = fmax(piece * each.bytes, fixed ? shard * each.forward.bytes : 0);
-    ORW_CALL(orw_cost_add_updates(config, "finetune", setup->network, updates,
+    ORW_CALL(orw_cost_add_updates(setup->place, "finetune", setup->network, updates,
                                   (orw_unit_cost){learnt * learn, shard * each.train.bytes}, 3,
                                   held + evaluation_bytes));
     self->estimator->cost->node_bytes += samples;
@@ -241,7 +240,8 @@ static orw_status add_run(trial *self) {
     double bytes;
     ORW_CALL(add_evaluations(self, times, orw_config_bool(config, "evaluate.trajectory") ? ceil(rounds / apart) : 0,
                              &bytes));
-    if (orw_budget_calls(config)) ORW_CALL(orw_search_add_cost(config, orw_network_columns(self->setup->network)));
+    if (orw_budget_calls(config))
+        ORW_CALL(orw_search_add_cost(self->setup->place, orw_network_columns(self->setup->network)));
     return add_rounds(self, bytes);
 }
 
@@ -276,7 +276,7 @@ orw_status orw_cost_add_run(const orw_finetune_setup *setup, bool only_evaluated
     orw_finetune_setup alone = *setup;
     alone.place = &(orw_place){.comm = setup->place->comm, .config = one_shard};
     trial self = {.setup = setup, .config = setup->place->config, .pace = orw_pace_of(setup->place)};
-    self.estimator = orw_context_of(self.config)->estimator;
+    self.estimator = setup->place->estimator;
     if (!self.pace.piece && keeps_whole_shards(setup->place)) self.pace.piece = INT_MAX;
     orw_status status = orw_sample_set_open(&alone, NULL, NULL, count, 1, 0, &self.set);
     if (status == ORW_OK) {

@@ -5,7 +5,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "base/local.h"
 #include "finetune.h"
 #include "model/latent.h"
@@ -226,7 +225,7 @@ orw_status orw_evaluate_reference(const orw_finetune_setup *setup, double *row) 
     const orw_place *place = setup->place;
     char path[ORW_PATH];
     orw_place_state found;
-    if (orw_mode_of(place->config) == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, true);
+    if (place->mode == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, true);
     ORW_CALL(orw_place_inspect(place, "policy.h5", &found));
     ORW_CALL(orw_place_path(place, "run.h5", path, sizeof path));
     if (found != ORW_PLACE_COMPLETE) ORW_CALL(evaluate_reference(setup, path));

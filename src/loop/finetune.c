@@ -3,7 +3,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "base/local.h"
 #include "best.h"
 #include "limit.h"
@@ -79,7 +78,7 @@ static orw_status loop(orw_finetune_state *state) {
 static orw_status run(const orw_finetune_setup *setup) {
     orw_place_state found;
     orw_finetune_state state;
-    if (orw_mode_of(setup->place->config) == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, false);
+    if (setup->place->mode == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, false);
     ORW_CALL(orw_place_inspect(setup->place, "policy.h5", &found));
     if (found == ORW_PLACE_COMPLETE) {
         orw_finetune_tell_changes(setup->place);

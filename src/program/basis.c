@@ -58,11 +58,12 @@ static bool departs(const orw_config *common, const orw_config *config, const ch
     return strcmp(value, orw_config_raw(common, key)) != 0 && orw_is_basis_key(config, key, value);
 }
 
-char *orw_basis_name(const orw_config *config, const char *sub, const char *stages, char name[ORW_BASIS_NAME]) {
+char *orw_basis_name(const orw_config *common, const orw_config *config, const char *sub, const char *stages,
+                     char name[ORW_BASIS_NAME]) {
     const orw_option *option;
     snprintf(name, ORW_BASIS_NAME, "%s", sub);
     for (int i = 0; (option = orw_config_option_at(config, i)); i++)
-        if (departs(orw_common_config(config), config, option->key) && reaches(option, sub, stages))
+        if (departs(common, config, option->key) && reaches(option, sub, stages))
             orw_label_append(name, ORW_BASIS_NAME, option->key, orw_config_raw(config, option->key));
     return name;
 }
@@ -103,25 +104,25 @@ static bool is_own(const orw_variant *variant, const orw_option *option) {
     return value && orw_is_basis_key(variant->config, option->key, value);
 }
 
-orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about) {
+orw_status orw_basis_describe(const orw_program *program, const orw_variant *variant, orw_dictionary *about) {
     const orw_option *option;
     for (int i = 0; (option = orw_config_option_at(variant->config, i)); i++) {
         /* The base model's evaluation is named after such a value too, and has no overrides that say so. */
         const char *value = orw_config_raw(variant->config, option->key);
-        if (departs(orw_common_config(variant->config), variant->config, option->key) && strchr(value, '/'))
+        if (departs(program->common, variant->config, option->key) && strchr(value, '/'))
             ORW_CALL(orw_dictionary_set(about, ORW_FORMAT("run.%s", option->key), "%s", value));
         if (!is_own(variant, option)) continue;
-        ORW_CALL(orw_dictionary_set(about, "run.reference", "%s", REFERENCE_NAME(variant->config)));
+        ORW_CALL(orw_dictionary_set(about, "run.reference", "%s", REFERENCE_OF(program, variant->config)));
         if (reaches(option, "base", ORW_STAGE_BASE))
-            ORW_CALL(
-                orw_dictionary_set(about, "run.pretrained", "%s", BASIS_NAME(variant->config, "base", ORW_STAGE_BASE)));
+            ORW_CALL(orw_dictionary_set(about, "run.pretrained", "%s",
+                                        BASIS_NAME(program->common, variant->config, "base", ORW_STAGE_BASE)));
     }
     return ORW_OK;
 }
 
-orw_status orw_basis_config(const orw_variant *variant, orw_config **config) {
+orw_status orw_basis_config(const orw_config *common, const orw_variant *variant, orw_config **config) {
     const orw_option *option;
-    ORW_CALL(orw_config_derive(orw_common_config(variant->config), (const char *const[]){NULL}, config));
+    ORW_CALL(orw_config_derive(common, (const char *const[]){NULL}, config));
     for (int i = 0; (option = orw_config_option_at(*config, i)); i++)
         if (is_own(variant, option))
             ORW_CALL(orw_config_set(*config,

@@ -29,8 +29,8 @@ static orw_status use_model(orw_config *config, const orw_space *space) {
 
 /* Did the pre-training go on from a checkpoint of those versions? They did not name themselves in it. */
 static bool resumed_from_presets(const orw_program *program, orw_dictionary *about) {
-    const char *path =
-        ORW_FORMAT("%s/%s/model.h5", program->output, BASIS_NAME(program->config, "base", ORW_STAGE_BASE));
+    const char *path = ORW_FORMAT("%s/%s/model.h5", program->output,
+                                  BASIS_NAME(program->common, program->config, "base", ORW_STAGE_BASE));
     const char *changes = orw_run_file_provenance(path, about) == ORW_OK ? orw_dictionary_get(about, "changes") : NULL;
     return changes && strstr(changes, "version = absent");
 }
@@ -38,7 +38,7 @@ static bool resumed_from_presets(const orw_program *program, orw_dictionary *abo
 /* The base model's evaluation tells. Every run comes after it, and whatever makes it stale makes the runs stale. */
 static orw_status began_with_presets(const orw_run_frame *frame, bool *began) {
     orw_program *program = frame->program;
-    const char *reference = REFERENCE_NAME(program->config);
+    const char *reference = REFERENCE_OF(program, program->config);
     ORW_LOCAL(orw_place_clear) orw_place place = {0};
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     char path[ORW_PATH];
@@ -54,7 +54,7 @@ static orw_status began_with_presets(const orw_run_frame *frame, bool *began) {
 orw_status orw_run_choose_defaults(const orw_run_frame *frame) {
     const orw_program *program = frame->program;
     const orw_space space = orw_space_resolve((orw_space){.flow = frame->setup.network});
-    orw_config *common = (orw_config *)orw_common_config(program->config); /* that runs are derived from */
+    orw_config *common = program->common; /* that runs are derived from */
     bool began = false;
     ORW_CALL(use_presets(program->config));
     ORW_CALL(use_presets(common));

@@ -132,7 +132,7 @@ static orw_status make_measures(orw_experiment *self) {
 
 static orw_status run_base(orw_experiment *self) {
     ORW_CALL(orw_run_base(&self->runs));
-    if (orw_mode_of(self->program->config) == ORW_MODE_ESTIMATE) return ORW_OK; /* nothing was drawn */
+    if (self->program->mode == ORW_MODE_ESTIMATE) return ORW_OK; /* nothing was drawn */
     const orw_config *config = self->program->config;
     orw_status status = self->look_at_base ? self->look_at_base(self) : ORW_OK;
     if (status == ORW_OK && !self->base_samples &&
@@ -143,8 +143,8 @@ static orw_status run_base(orw_experiment *self) {
 
 orw_status orw_experiment_keep_base(orw_experiment *self) {
     const orw_space space = orw_experiment_space(self);
-    const char *path =
-        ORW_FORMAT("%s/runs/%s/samples/final.h5", self->program->output, REFERENCE_NAME(self->program->config));
+    const char *path = ORW_FORMAT("%s/runs/%s/samples/final.h5", self->program->output,
+                                  REFERENCE_OF(self->program, self->program->config));
     return space.kind->read(&space, path, &self->base_samples, &self->base_count);
 }
 
@@ -166,14 +166,14 @@ orw_status orw_experiment_run(orw_experiment *self) {
     self->runs.program = program;
     orw_status status = orw_comm_agree(program->comm, self->load(self));
     if (status == ORW_OK) status = check_rewards(self);
-    if (status == ORW_OK) status = orw_program_look_ahead(program, check_models, self);
-    if (status == ORW_OK) status = orw_program_look_ahead(program, orw_run_sweep, &self->runs);
+    if (status == ORW_OK) status = orw_program_validate(program, check_models, self);
+    if (status == ORW_OK) status = orw_program_validate(program, orw_run_sweep, &self->runs);
     if (status == ORW_OK && orw_program_stage(program, "autoencoder"))
         status = orw_program_stage(program, "base") ? make_base(self) : make_autoencoder_alone(self);
     if (status == ORW_OK && orw_program_stage(program, "rewards")) status = make_measures(self);
     /* Again, now that it is known what the runs are made from: a reward's program may be another one. */
     if (status == ORW_OK && orw_program_stage(program, "finetune"))
-        status = orw_program_look_ahead(program, orw_run_sweep, &self->runs);
+        status = orw_program_validate(program, orw_run_sweep, &self->runs);
     if (status == ORW_OK && orw_program_stage(program, "rewards")) status = run_base(self);
     if (status == ORW_OK && orw_program_stage(program, "finetune")) status = orw_run_sweep(&self->runs);
     clear(self);

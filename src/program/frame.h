@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "base/config_lines.h"
+#include "base/context.h"
 #include "experiment.h"
 #include "job_table.h"
 
@@ -62,14 +63,14 @@ orw_status orw_run_choose_defaults(const orw_run_frame *frame);
 
 /* ---- basis.c */
 
-/* The configuration as file and --set have it, without the keys that groups set. */
+/* program->common, for rewards.c. */
 const orw_config *orw_common_config(const orw_config *config);
 /* Does the key decide how a run is made, and nothing that it is made from or measured by? */
 bool orw_is_axis(const orw_option *option);
 /* Does the key, with this value, concern what a run is made from or measured by? */
 bool orw_is_basis_key(const orw_config *config, const char *key, const char *value);
 /* The common configuration with the keys of a run's basis. Caller destroys, after a failure too. */
-orw_status orw_basis_config(const orw_variant *variant, orw_config **config);
+orw_status orw_basis_config(const orw_config *common, const orw_variant *variant, orw_config **config);
 /* Appends "-NAMEVALUE" to the label of a folder. A text or a list is made a word; one that loses much, its end and a
  * digest. */
 void orw_label_append(char *label, size_t capacity, const char *name, const char *value);
@@ -80,16 +81,19 @@ enum { ORW_WORD = 64, ORW_BASIS_NAME = sizeof((orw_variant *)0)->name };
 /* `name`: `sub` and the label of those keys that are not the common ones in `config` and reach what lies there. The
  * macros keep it until the end of the block; the second is that of the base model's evaluation, which all keys reach.
  */
-char *orw_basis_name(const orw_config *config, const char *sub, const char *stages, char name[ORW_BASIS_NAME]);
-#define BASIS_NAME(config, sub, stages) orw_basis_name(config, sub, stages, (char[ORW_BASIS_NAME]){""})
-#define REFERENCE_NAME(config)          BASIS_NAME(config, "base", ORW_STAGE_EVALUATE)
+char *orw_basis_name(const orw_config *common, const orw_config *config, const char *sub, const char *stages,
+                     char name[ORW_BASIS_NAME]);
+#define BASIS_NAME(common, config, sub, stages) orw_basis_name(common, config, sub, stages, (char[ORW_BASIS_NAME]){""})
+#define REFERENCE_OF(program, config)           BASIS_NAME((program)->common, config, "base", ORW_STAGE_EVALUATE)
+#define REFERENCE_NAME(config)                  BASIS_NAME(orw_common_config(config), config, "base", ORW_STAGE_EVALUATE) /* rewards.c \
+                                                                                                                           */
 /* Refuses a run's `config` where other values have given the same name to a basis or a model. `labels`, empty at
  * first, remembers those of the runs before. */
 orw_status orw_basis_check(const orw_config *common, const orw_config *config, const char *origin,
                            orw_dictionary *labels);
 /* Where its group sets keys of the basis: run.reference, the folder in runs/ with the evaluation that it starts from,
  * and, where they reach the base model, run.pretrained, its folder. */
-orw_status orw_basis_describe(const orw_variant *variant, orw_dictionary *about);
+orw_status orw_basis_describe(const orw_program *program, const orw_variant *variant, orw_dictionary *about);
 
 /* ---- selection.c */
 
@@ -151,10 +155,8 @@ bool orw_program_is_run(const orw_program *program, const orw_place *place);
 
 /* ---- stage.c, results.c */
 
-/* Also sets the public fields only_looks and looks_ahead, by which drivers and places see the mode. */
+/* Also sets the copies that scores.c and rewards.c read. */
 void orw_program_set_mode(orw_program *program, orw_mode mode);
-/* The row of a run while the planner passes through the driver; else NULL. */
-orw_job *orw_job_of(const orw_variant *variant);
 /* --stage; NULL, "all": the last. ORW_ERR_INPUT for what is none. */
 orw_status orw_program_choose_stage(orw_program *program, const char *stage);
 /* Does --stage ask for rewards? Their checks are due even while no stage is on. */

@@ -83,7 +83,7 @@ static orw_status claim_alone(orw_program *program, const orw_place *place, bool
 
 orw_status orw_program_claim(void *context, const orw_place *place, bool moves) {
     orw_program *program = context;
-    if (program->only_looks) {
+    if (orw_is_dry_run(program->mode)) {
         program->incomplete = true;
         return orw_error(ORW_ERR_INPUT, "%s: not complete", place->directory);
     }

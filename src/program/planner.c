@@ -55,7 +55,7 @@ static orw_status add_run(void *context, const orw_member *run) {
     if (!orw_program_stage(self->program, "finetune")) return ORW_OK;
     ORW_CALL(add_job(self->table, run->path, run->variant.config, &job));
     snprintf(job->folder, sizeof job->folder, "%s", run->variant.name);
-    snprintf(job->reference, sizeof job->reference, "%s", REFERENCE_NAME(run->variant.config));
+    snprintf(job->reference, sizeof job->reference, "%s", REFERENCE_OF(self->program, run->variant.config));
     snprintf(job->keys, sizeof job->keys, "%s", run->keys);
     write_options(run, self->shipped, job->options, sizeof job->options);
     orw_downloads_add(run->variant.config, job);
@@ -107,15 +107,14 @@ static void restore_stdout(int saved) {
 
 /* A pass has its own communicator, which takes the weights that were loaded through it along when it ends. */
 static orw_status dry_run(orw_program *program, orw_program_body body, orw_mode mode, orw_job_table *table) {
-    orw_context *context = orw_context_of(program->config);
     orw_comm *outer = program->comm, *own = NULL;
     ORW_CALL(orw_comm_alone(&own));
     const int saved = mute_stdout();
     orw_program_set_mode(program, mode);
     program->comm = own;
-    context->table = table;
+    program->table = table;
     const orw_status status = orw_selection_work(program, body);
-    context->table = NULL;
+    program->table = NULL;
     program->comm = outer;
     restore_stdout(saved);
     orw_comm_end(&own, ORW_OK);
@@ -130,15 +129,14 @@ static orw_status inspect(orw_program *program, orw_program_body body, orw_job_t
 }
 
 static orw_status estimate(orw_program *program, orw_program_body body, orw_job_table *table) {
-    orw_context *context = orw_context_of(program->config);
     orw_estimator estimator = {.comm = program->comm, .cost = &table->jobs[0].cost, .started = orw_cpu_seconds()};
 #ifdef __GLIBC__
     malloc_trim(0); /* what an earlier pass has freed would count as resident memory */
 #endif
-    context->estimator = &estimator;
+    program->estimator = &estimator;
     table->jobs[0].estimated = true;
     const orw_status status = dry_run(program, body, ORW_MODE_ESTIMATE, table);
-    context->estimator = NULL;
+    program->estimator = NULL;
     for (int i = 0; i < table->count; i++) {
         table->jobs[i].cost.repeated += estimator.loading;
         table->jobs[i].estimated &= status == ORW_OK;

@@ -46,7 +46,7 @@ static const struct flag {
     {"--extend", "", "", AT(program.extend),
      "complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep has\n"
      "                    left, or to more finetune.calls; the shorter ones stay beside them"},
-    {"--redo", "", " GROUP", AT(context.redo),
+    {"--redo", "", " GROUP", AT(program.redo),
      "make this group's runs again if other code has made them, as before an edit of its method;\n"
      "                    several with commas between. The earlier ones stay beside them"},
     {"--strict", "", "", AT(program.strict), "refuse to keep, or to go on with, what was made by other code"},
@@ -127,7 +127,7 @@ static orw_status configure(orw_program *program, arguments *found, const orw_op
     if (found->run && !*found->run) return orw_error(ORW_ERR_INPUT, "--run: found '', expected a group or a run");
     ORW_CALL(declare(program, options));
     orw_config *config = program->config;
-    found->context.common = config;
+    found->context.common = program->common = config;
     orw_config_attach(config, &found->context);
     orw_program_set_mode(program, is_dry_run(found) ? ORW_MODE_INSPECT : ORW_MODE_RUN);
     orw_config_set_alias(config, orw_groups_alias, NULL);
@@ -168,8 +168,7 @@ static orw_status note_group(void *groups, const orw_member *run) {
     return orw_dictionary_set(groups, run->group, "%s", "");
 }
 
-static orw_status check_redo(const orw_config *config) {
-    const char *wanted = orw_context_of(config)->redo;
+static orw_status check_redo(const orw_config *config, const char *wanted) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *groups = NULL;
     char word[ORW_WANTED];
     if (!wanted) return ORW_OK;
@@ -187,7 +186,7 @@ static orw_status check_early(const orw_program *program) {
     const orw_config *config = program->config;
     ORW_CALL(orw_program_check_batches(config, NULL));
     ORW_CALL(orw_selection_check(config, orw_program_stage(program, "finetune")));
-    ORW_CALL(check_redo(config));
+    ORW_CALL(check_redo(config, program->redo));
     return orw_metrics_check(config);
 }
 
@@ -248,7 +247,7 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(check_early(program));
     if (snprintf(program->output, ORW_PATH, "%s/%s", found->output, orw_own_name(program)) >= ORW_PATH)
         return orw_error(ORW_ERR_INPUT, "--out: the path is too long");
-    const bool writes = orw_comm_rank(program->comm) == 0 && !program->only_looks;
+    const bool writes = orw_comm_rank(program->comm) == 0 && !orw_is_dry_run(program->mode);
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_program_take_output(program) : ORW_OK));
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));
     ORW_CALL(describe(program));
@@ -256,7 +255,7 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
     ORW_CALL(orw_selection_work(program, body));
     const bool one_of_many = program->shared && !program->stage; /* whoever called them all says so */
     const char *part = program->stage ? program->stage : found->run;
-    if (!program->only_looks && !one_of_many)
+    if (!orw_is_dry_run(program->mode) && !one_of_many)
         orw_log("%s: complete%s%s; the results are there", program->output,
                 program->stage ? " as far as --stage "
                 : part         ? " as far as --run "
@@ -286,7 +285,7 @@ static int end(orw_program *program, orw_status status) {
     orw_config_destroy(&program->config);
     const int exit_status = orw_comm_end(&program->comm, program->incomplete ? ORW_OK : status);
     if (exit_status != 0) return exit_status;
-    if (program->only_looks) return program->incomplete ? ORW_EXIT_INCOMPLETE : 0;
+    if (orw_is_dry_run(program->mode)) return program->incomplete ? ORW_EXIT_INCOMPLETE : 0;
     return program->checks_failed ? ORW_EXIT_CHECK : 0;
 }
 

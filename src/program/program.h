@@ -9,21 +9,25 @@ typedef struct orw_claim orw_claim;
 typedef struct orw_program {
     const char *name;
     orw_comm *comm;
-    orw_config *config;
-    orw_dictionary *about;     /* provenance of everything that the program writes */
-    char output[ORW_PATH];     /* DIR/name */
-    const char *stage;         /* as asked for; NULL: not */
-    int last_stage;            /* stages after it are not run */
-    bool must_resume;          /* --resume */
-    bool allow_change;         /* --allow-change */
-    bool extend;               /* --extend */
+    orw_mode mode;
+    orw_config *config;              /* with the keys of the basis at hand */
+    orw_config *common;              /* without the keys that groups set */
+    struct orw_job_table *table;     /* receives what the planner's dry runs find; else NULL */
+    struct orw_estimator *estimator; /* in ORW_MODE_ESTIMATE */
+    const char *redo;                /* --redo; NULL: not given */
+    orw_dictionary *about;           /* provenance of everything that the program writes */
+    char output[ORW_PATH];           /* DIR/name */
+    const char *stage;               /* as asked for; NULL: not */
+    int last_stage;                  /* stages after it are not run */
+    bool must_resume;                /* --resume */
+    bool allow_change;               /* --allow-change */
+    bool extend;                     /* --extend */
     bool shared;               /* --shared: others may work in `output` at the same time, each on places of its own */
-    bool only_looks;           /* --complete: nothing is done, the first place that is not complete ends the program */
-    bool incomplete;           /* there was one */
+    bool only_looks;           /* orw_is_dry_run(mode), for scores.c and rewards.c */
+    bool incomplete;           /* a dry run has met a result that is not complete, and ends there */
     bool strict;               /* --strict: results by other code are refused */
     int by_other_code;         /* results met that are */
-    bool looks_ahead;          /* orw_program_look_ahead is under way: runs are looked at, not made */
-    char *interrupted;         /* a run that it found, to be gone on with: its directory; NULL: none */
+    char *interrupted;         /* a run that validation found, to be gone on with: its directory; NULL: none */
     orw_claim *claims;         /* of places, with shared; rank 0 */
     const char *const *stages; /* what its places depend on, "base", "evaluate|finetune", ..; ends with NULL */
     bool checks_failed;        /* set by the body: all went well, but what was checked does not hold; exit status 1 */
@@ -62,13 +66,13 @@ orw_status orw_program_place(orw_program *program, const char *sub, const char *
 orw_status orw_program_place_of(orw_program *program, const char *sub, const char *stages, const char *parents,
                                 const orw_config *config, const orw_dictionary *about, orw_place *place);
 void orw_place_clear(orw_place *place);
-/* Before any work: `runs` makes all runs that are asked for, and each, with looks_ahead, only calls
- * orw_program_foresee. What could not go on is refused before anything is moved. Nothing where no run is asked for.
- * Collective. */
-orw_status orw_program_look_ahead(orw_program *program, orw_status (*runs)(void *context), void *context);
+/* Before any work: `runs` makes all runs that are asked for, and each, in ORW_MODE_VALIDATE, only calls
+ * orw_program_validate_run. What could not go on is refused before anything is moved. Nothing where no run is asked
+ * for. Collective. */
+orw_status orw_program_validate(orw_program *program, orw_status (*runs)(void *context), void *context);
 /* Could the run `sub` be made? parents: "": they are not there yet, and its identity is taken without. Collective. */
-orw_status orw_program_foresee(orw_program *program, const char *sub, const char *stages, const char *parents,
-                               const orw_config *config);
+orw_status orw_program_validate_run(orw_program *program, const char *sub, const char *stages, const char *parents,
+                                    const orw_config *config);
 /* The same for a program whose runs are known only once their parents are: while one in runs/ is interrupted, no model
  * is moved aside. Before any work. */
 orw_status orw_program_seek_interrupted(orw_program *program);
@@ -89,7 +93,7 @@ orw_status orw_variant_make(const orw_config *from, const char *label, const cha
                             const char *const *more, orw_variant *variant);
 /* No run at all: the pre-trained model, looked at like the others; setting "base", as is its name on the common basis.
  */
-orw_status orw_variant_base(const orw_config *from, orw_variant *variant);
+orw_status orw_variant_base(const orw_program *program, const orw_config *from, orw_variant *variant);
 /* Is the base model's evaluation the run's first one? Not where it has a solver or a reward of its own. */
 bool orw_variant_starts_alike(const orw_variant *variant);
 void orw_variant_clear(orw_variant *variant);
@@ -108,9 +112,9 @@ typedef struct orw_run_frame {
 } orw_run_frame;
 /* Could the run be made, in `sub`: is its method one that its batch of samples of so many `prompts` (0: none) will do
  * for, is anything in its way there? Before any work, and again once its parents are known (else ""). Collective. */
-orw_status orw_run_foresee(orw_program *program, const orw_variant *variant, const char *sub, const char *stages,
-                           const char *parents, int prompts);
-/* One run, in runs/NAME, which depends on `stages`; while the program looks ahead, orw_run_foresee. Collective. */
+orw_status orw_run_validate(orw_program *program, const orw_variant *variant, const char *sub, const char *stages,
+                            const char *parents, int prompts);
+/* One run, in runs/NAME, which depends on `stages`; in ORW_MODE_VALIDATE, orw_run_validate. Collective. */
 orw_status orw_run_one(const orw_run_frame *frame, const orw_variant *variant, const char *stages);
 /* The frame's reference, which is the variant's policy, evaluated as `config` says: in `sub`, and in base_row, which
  * has to be NULL before. Read back where it is complete. Collective. */
@@ -118,7 +122,7 @@ orw_status orw_run_look(orw_run_frame *frame, const orw_variant *variant, const 
                         const orw_config *config);
 /* The evaluation of the reference, in runs/base and in base_row, where every run then starts. Collective. */
 orw_status orw_run_base(orw_run_frame *frame);
-/* Every run of the sweep, in runs/NAME; `frame`: an orw_run_frame. While the program looks ahead (see above) its
+/* Every run of the sweep, in runs/NAME; `frame`: an orw_run_frame. In ORW_MODE_VALIDATE its
  * program, the number of its conditions and its parents, if it has them yet, are all that is asked of it. Collective.
  */
 orw_status orw_run_sweep(void *frame);

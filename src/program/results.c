@@ -1,5 +1,5 @@
-/* results.c - the places of a driver's results: what each depends on, whose code made what is kept, and a look
- * ahead at the runs that are asked for. */
+/* results.c - the places of a driver's results: what each depends on, whose code made what is kept, and the
+ * validation of the runs that are asked for. */
 #include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
@@ -47,7 +47,7 @@ static orw_status note_other_code(void *context, const orw_place *place, const c
                          "%s was made by other code (sources %s, this program's are %s), which --strict refuses; move "
                          "it out of the results, or take another --out",
                          place->directory, sources, ours);
-    if (!program->only_looks && program->by_other_code++ == 0)
+    if (!orw_is_dry_run(program->mode) && program->by_other_code++ == 0)
         orw_warn("%s was made by other code (sources %s, this program's are %s) and is kept; --strict refuses such "
                  "results, --redo GROUP or another --out makes them again",
                  place->directory, sources, ours);
@@ -62,8 +62,7 @@ static bool has_stages(const orw_program *program, const char *wanted) {
 }
 
 static bool is_redone(const orw_program *program, const orw_dictionary *about) {
-    const orw_context *context = orw_context_of(program->config);
-    const char *group = orw_dictionary_get(about, "run.group"), *wanted = context ? context->redo : NULL;
+    const char *group = orw_dictionary_get(about, "run.group"), *wanted = program->redo;
     char word[ORW_WANTED];
     while (group && wanted && orw_groups_next_wanted(&wanted, word))
         if (strcmp(word, group) == 0) return true;
@@ -80,8 +79,8 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
     *place = (orw_place){.comm = program->comm,
                          .config = config,
                          .about = about,
-                         .only_looks = program->only_looks,
-                         .foresees = program->looks_ahead,
+                         .mode = program->mode,
+                         .estimator = program->estimator,
                          .allow_change = program->allow_change,
                          .extend = extend ? length : NULL,
                          .redo = redo,
@@ -91,7 +90,9 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
                          .context = program};
     if (!has_stages(program, stages))
         return orw_error(ORW_ERR_INTERNAL, "%s: %s has no stages '%s'", sub, program->name, stages);
-    sub = strchr(sub, '/') ? sub : BASIS_NAME(program->config, sub, stages); /* runs/NAME has its label already */
+    sub = strchr(sub, '/')
+              ? sub
+              : BASIS_NAME(program->common, program->config, sub, stages); /* runs/NAME has its label already */
     if (asprintf(&directory, "%s/%s", program->output, sub) >= 0) place->directory = directory;
     place->identity = orw_reward_history_identity(config, stages, parents);
     if (place->directory && place->identity) return ORW_OK;
@@ -110,15 +111,15 @@ void orw_place_clear(orw_place *place) {
     place->directory = place->identity = NULL;
 }
 
-/* ---------------------------------------------------------------- the look ahead -------------------------------- */
+/* ---------------------------------------------------------------- validation ------------------------------------ */
 
-orw_status orw_program_foresee(orw_program *program, const char *sub, const char *stages, const char *parents,
-                               const orw_config *config) {
+orw_status orw_program_validate_run(orw_program *program, const char *sub, const char *stages, const char *parents,
+                                    const orw_config *config) {
     ORW_LOCAL(orw_place_clear) orw_place place = {0};
     bool interrupted = false;
     ORW_CALL(orw_program_place_of(program, sub, stages, parents, config, program->about, &place));
     place.settings_only = !*parents;
-    ORW_CALL(orw_place_foresee(&place, "policy.h5", &interrupted));
+    ORW_CALL(orw_place_validate(&place, "policy.h5", &interrupted));
     if (interrupted && !program->interrupted) program->interrupted = strdup(place.directory);
     return ORW_OK;
 }
@@ -133,7 +134,7 @@ bool orw_run_is_interrupted(const orw_program *program, const char *run) {
 }
 
 orw_status orw_program_seek_interrupted(orw_program *program) {
-    if (program->only_looks || orw_comm_rank(program->comm) != 0) return ORW_OK;
+    if (orw_is_dry_run(program->mode) || orw_comm_rank(program->comm) != 0) return ORW_OK;
     const char *runs = ORW_FORMAT("%s/runs", program->output);
     DIR *all = opendir(runs); /* there may be none yet */
     for (const struct dirent *entry; all && !program->interrupted && (entry = readdir(all));) {
@@ -145,8 +146,9 @@ orw_status orw_program_seek_interrupted(orw_program *program) {
     return ORW_OK;
 }
 
-orw_status orw_program_look_ahead(orw_program *program, orw_status (*runs)(void *context), void *context) {
-    if (!orw_program_wants_rewards(program) || program->only_looks) return ORW_OK; /* others may make the runs */
+orw_status orw_program_validate(orw_program *program, orw_status (*runs)(void *context), void *context) {
+    if (!orw_program_wants_rewards(program) || orw_is_dry_run(program->mode))
+        return ORW_OK; /* others may make the runs */
     orw_program_set_mode(program, ORW_MODE_VALIDATE);
     orw_status status = runs(context);
     orw_program_set_mode(program, ORW_MODE_RUN);

@@ -62,9 +62,9 @@ orw_status orw_variant_make(const orw_config *from, const char *label, const cha
     return status;
 }
 
-orw_status orw_variant_base(const orw_config *from, orw_variant *variant) {
+orw_status orw_variant_base(const orw_program *program, const orw_config *from, orw_variant *variant) {
     ORW_CALL(begin(from, variant));
-    orw_basis_name(from, "base", ORW_STAGE_EVALUATE, variant->name);
+    orw_basis_name(program->common, from, "base", ORW_STAGE_EVALUATE, variant->name);
     snprintf(variant->setting, sizeof variant->setting, "base");
     return ORW_OK;
 }
@@ -131,8 +131,8 @@ static orw_status describe_solver(const orw_config *config, orw_dictionary *abou
     return ORW_OK;
 }
 
-static orw_status describe_variant(const orw_variant *variant, orw_dictionary *about) {
-    ORW_CALL(orw_basis_describe(variant, about));
+static orw_status describe_variant(const orw_program *program, const orw_variant *variant, orw_dictionary *about) {
+    ORW_CALL(orw_basis_describe(program, variant, about));
     ORW_CALL(tell_deciding(variant, about));
     ORW_CALL(describe_solver(variant->config, about));
     ORW_CALL(orw_dictionary_set(about, "run.name", "%s", variant->name));
@@ -151,7 +151,7 @@ static orw_status describe_variant(const orw_variant *variant, orw_dictionary *a
 orw_status orw_program_about_run(const orw_program *program, const orw_variant *variant, orw_dictionary **about) {
     ORW_CALL(orw_dictionary_create(about));
     orw_status status = orw_dictionary_add(*about, program->about);
-    if (status == ORW_OK) status = describe_variant(variant, *about);
+    if (status == ORW_OK) status = describe_variant(program, variant, *about);
     if (status != ORW_OK) orw_dictionary_destroy(about);
     return status;
 }

@@ -49,12 +49,12 @@ orw_status orw_run_base(orw_run_frame *frame) {
     if (guidance != 1 && frame->setup.conditions.count == 0 && orw_comm_rank(frame->program->comm) == 0)
         orw_warn("solver.guidance = %g does nothing here: the model takes no conditions", guidance);
     ORW_CALL(orw_program_verify_rewards(frame->program));
-    ORW_CALL(orw_variant_base(frame->program->config, &base));
+    ORW_CALL(orw_variant_base(frame->program, frame->program->config, &base));
     return orw_run_look(frame, &base, ORW_FORMAT("runs/%s", base.name), ORW_STAGE_EVALUATE, base.config);
 }
 
-orw_status orw_run_foresee(orw_program *program, const orw_variant *variant, const char *sub, const char *stages,
-                           const char *parents, int prompts) {
+orw_status orw_run_validate(orw_program *program, const orw_variant *variant, const char *sub, const char *stages,
+                            const char *parents, int prompts) {
     const orw_config *config = variant->config;
     ORW_LOCAL(orw_method_clear) orw_method method = {0};
     orw_solver solver;
@@ -67,12 +67,12 @@ orw_status orw_run_foresee(orw_program *program, const orw_variant *variant, con
     if (method.point == ORW_POINT_STEP) ORW_CALL(orw_sampler_from_config(config, &sampler));
     ORW_CALL(orw_method_fits(&method, &plan, prompts > 0 ? prompts : 1));
     ORW_CALL(orw_minibatch_fits(config, &method, &plan, prompts));
-    return orw_program_foresee(program, sub, stages, parents, config);
+    return orw_program_validate_run(program, sub, stages, parents, config);
 }
 
 /* The size of a piece, and so the number of useful ranks, depends on the model. */
-static void plan_ranks(const orw_variant *variant, const orw_network *network) {
-    orw_job *job = orw_job_of(variant);
+static void plan_ranks(orw_job_table *table, const orw_variant *variant, const orw_network *network) {
+    orw_job *job = orw_job_table_find(table, variant->name);
     int height, width, channels;
     if (!job) return;
     orw_network_shape(network, &height, &width, &channels);
@@ -82,9 +82,9 @@ static void plan_ranks(const orw_variant *variant, const orw_network *network) {
 orw_status orw_run_one(const orw_run_frame *frame, const orw_variant *variant, const char *stages) {
     ORW_LOCAL(orw_method_clear) orw_method method = {0};
     const char *sub = ORW_FORMAT("runs/%s", variant->name);
-    if (frame->program->looks_ahead)
-        return orw_run_foresee(frame->program, variant, sub, stages, frame->parents, frame->setup.conditions.count);
-    plan_ranks(variant, frame->setup.network);
+    if (frame->program->mode == ORW_MODE_VALIDATE)
+        return orw_run_validate(frame->program, variant, sub, stages, frame->parents, frame->setup.conditions.count);
+    plan_ranks(frame->program->table, variant, frame->setup.network);
     ORW_CALL(orw_method_of_run(variant->config, &method));
     return run_at(frame, variant, sub, stages, variant->config, &method, NULL);
 }

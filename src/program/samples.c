@@ -9,7 +9,7 @@ orw_space orw_experiment_space(const orw_experiment *self) {
 
 static orw_status observe(orw_experiment *self) {
     const orw_space space = orw_experiment_space(self);
-    const orw_dataset *test = self->program->only_looks ? NULL : self->images.test;
+    const orw_dataset *test = orw_is_dry_run(self->program->mode) ? NULL : self->images.test;
     return space.kind->metrics ? space.kind->metrics(&space, test, self->program->about, &self->observer) : ORW_OK;
 }
 
@@ -29,7 +29,8 @@ orw_status orw_experiment_open_space(orw_experiment *self) {
         return orw_error(ORW_ERR_INPUT, "%s: %s holds a %s of %s, expected a flow of %s", key, path,
                          orw_network_kind(given.network), space.kind->name, source->name);
     if (space.kind->check_config) ORW_CALL(space.kind->check_config(config));
-    const char *base = ORW_FORMAT("%s/%s/model.h5", self->program->output, BASIS_NAME(config, "base", ORW_STAGE_BASE));
+    const char *base = ORW_FORMAT("%s/%s/model.h5", self->program->output,
+                                  BASIS_NAME(self->program->common, config, "base", ORW_STAGE_BASE));
     if (source->load) ORW_CALL(source->load(&space, config, key, base, self->program->about, &self->images));
     space.data = self->images.train;
     if (space.kind->metrics) self->observe = observe;

@@ -121,17 +121,16 @@ static orw_status inspect_run(const sweeping *now, const orw_variant *variant, o
 }
 
 static orw_status call_driver(orw_program *program, orw_program_body body) {
-    const orw_context *context = orw_context_of(program->config);
     const orw_status status = body(program);
-    if (!context->table || !program->incomplete) return status;
+    if (!program->table || !program->incomplete) return status;
     program->incomplete = false;
-    if (context->mode != ORW_MODE_INSPECT) return status;
-    context->table->jobs[0].state = ORW_JOB_MISSING;
+    if (program->mode != ORW_MODE_INSPECT) return status;
+    program->table->jobs[0].state = ORW_JOB_MISSING;
     return ORW_OK;
 }
 
 static orw_status estimate_run(const sweeping *now, const orw_variant *variant, orw_job *job) {
-    orw_estimator *estimator = orw_context_of(variant->config)->estimator;
+    orw_estimator *estimator = now->program->estimator;
     orw_cost *models = estimator->cost;
     if (estimator->loading == 0) estimator->loading = orw_cpu_seconds() - estimator->started - estimator->timed;
     estimator->shared_bytes = (double)orw_shareable_bytes(estimator->comm);
@@ -147,17 +146,17 @@ static orw_status estimate_run(const sweeping *now, const orw_variant *variant, 
 static orw_status hand_over(void *context, const orw_member *run) {
     const sweeping *now = context;
     orw_program *program = now->program;
-    if (strcmp(REFERENCE_NAME(run->variant.config), REFERENCE_NAME(program->config)) != 0) return ORW_OK;
+    if (strcmp(REFERENCE_OF(program, run->variant.config), REFERENCE_OF(program, program->config)) != 0) return ORW_OK;
     ORW_CALL(orw_program_go_on(program));
-    const orw_mode mode = orw_mode_of(program->config);
-    orw_job *job = orw_job_of(&run->variant);
+    const orw_mode mode = program->mode;
+    orw_job *job = orw_job_table_find(program->table, run->variant.name);
     if (job) return (mode == ORW_MODE_ESTIMATE ? estimate_run : inspect_run)(now, &run->variant, job);
     const orw_status status = now->body(now->context, &run->variant);
     return mode == ORW_MODE_VALIDATE && !orw_is_method(run->group) ? orw_blame(run->origin, status) : status;
 }
 
 orw_status orw_program_sweep(orw_program *program, orw_variant_body body, void *context) {
-    return orw_groups_chosen(orw_common_config(program->config), hand_over, &(sweeping){program, body, context});
+    return orw_groups_chosen(program->common, hand_over, &(sweeping){program, body, context});
 }
 
 /* The driver at work on each basis in turn. */
@@ -171,7 +170,7 @@ static orw_status work_on(const orw_variant *variant, orw_program *program, orw_
     ORW_LOCAL(orw_config_destroy) orw_config *config = NULL;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
     const orw_program before = *program;
-    ORW_CALL(orw_basis_config(variant, &config));
+    ORW_CALL(orw_basis_config(program->common, variant, &config));
     ORW_CALL(orw_program_check_batches(config, NULL));
     ORW_CALL(orw_metrics_check(config));
     ORW_CALL(orw_dictionary_create(&about));
@@ -186,7 +185,7 @@ static orw_status work_on(const orw_variant *variant, orw_program *program, orw_
 
 static orw_status visit(void *context, const orw_member *run) {
     const tour *now = context;
-    const char *name = REFERENCE_NAME(run->variant.config);
+    const char *name = REFERENCE_OF(now->program, run->variant.config);
     if (orw_dictionary_get(now->seen, name)) return ORW_OK;
     ORW_CALL(orw_dictionary_set(now->seen, name, "yes"));
     const orw_status status = now->body ? work_on(&run->variant, now->program, now->body) : ORW_OK;
@@ -205,9 +204,9 @@ orw_status orw_selection_work(orw_program *program, orw_program_body body) {
     ORW_CALL(orw_dictionary_create(&seen));
     ORW_CALL(go_round(program, NULL, seen));
     if (orw_dictionary_size(seen) == (orw_dictionary_get(seen, "base") ? 1 : 0)) return call_driver(program, body);
-    /* First without any stage, where a driver only looks ahead: what the last basis refuses, it refuses now. */
+    /* First without any stage, where a driver only validates: what the last basis refuses, it refuses now. */
     program->last_stage = -1;
-    if (!program->only_looks) ORW_CALL(go_round(program, body, seen));
+    if (!orw_is_dry_run(program->mode)) ORW_CALL(go_round(program, body, seen));
     program->last_stage = last_stage;
     return go_round(program, body, seen);
 }

@@ -3,14 +3,9 @@
 
 void orw_program_set_mode(orw_program *program, orw_mode mode) {
     orw_context *context = orw_context_of(program->config);
+    program->mode = mode;
     if (context) context->mode = mode;
-    program->only_looks = mode == ORW_MODE_INSPECT || mode == ORW_MODE_ESTIMATE;
-    program->looks_ahead = mode == ORW_MODE_VALIDATE;
-}
-
-orw_job *orw_job_of(const orw_variant *variant) {
-    const orw_context *context = orw_context_of(variant->config);
-    return context ? orw_job_table_find(context->table, variant->name) : NULL;
+    program->only_looks = orw_is_dry_run(mode);
 }
 
 /* In their order, from 0; -1: it is none. NULL, like "all", lies behind the last. */

@@ -27,7 +27,8 @@ static orw_status screen(void *context, orw_tape *tape, int count) {
 }
 
 /* The Gaussian process, on noise, half way through the budget. One rank fits it while the others wait. */
-orw_status orw_search_add_cost(const orw_config *config, const orw_columns *columns) {
+orw_status orw_search_add_cost(const orw_place *place, const orw_columns *columns) {
+    const orw_config *config = place->config;
     const orw_context *context = orw_context_of(config);
     const orw_search_settings settings = orw_search_settings_of(config);
     const double draws = orw_search_draws(config);
@@ -46,8 +47,8 @@ orw_status orw_search_add_cost(const orw_config *config, const orw_columns *colu
     for (int i = 0; i < scored && status == ORW_OK; i++)
         status = orw_archive_add(&step.archive, step.designs + (size_t)i * size, x[i]);
     if (status == ORW_OK)
-        status = orw_cost_measure(context->estimator, ORW_FORMAT("screen %d %zu", scored, D), screen, &step, 1, &round);
+        status = orw_cost_measure(place->estimator, ORW_FORMAT("screen %d %zu", scored, D), screen, &step, 1, &round);
     orw_archive_clear(&step.archive);
-    context->estimator->cost->repeated += orw_search_planned_rounds(config) * round.seconds * candidates / TIMED;
+    place->estimator->cost->repeated += orw_search_planned_rounds(config) * round.seconds * candidates / TIMED;
     return status;
 }

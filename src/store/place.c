@@ -401,12 +401,12 @@ orw_status orw_place_inspect(const orw_place *place, const char *final, orw_plac
     ORW_CALL(tell_of_code(place, &first.there));
     *state = first.there.state;
     if (*state == ORW_PLACE_COMPLETE) {
-        if (!place->only_looks) /* a kill, or a disk that failed at the very end, may have left them */
+        if (!orw_is_dry_run(place->mode)) /* a kill, or a disk that failed at the very end, may have left them */
             orw_place_remove_checkpoints(place);
         return ORW_OK;
     }
     if (place->claim) ORW_CALL(place->claim(place->context, place, first.there.foreign && !*first.from));
-    if (place->only_looks) return ORW_OK;
+    if (orw_is_dry_run(place->mode)) return ORW_OK;
     /* Until the place was ours alone, another program may have gone on there. */
     finding now = {.state = ORW_PLACE_EMPTY};
     ORW_CALL(orw_comm_agree(place->comm, decides ? prepare(place, final, &now) : ORW_OK));
@@ -453,7 +453,7 @@ static orw_status refuse_columns(const orw_place *place) {
     return ORW_OK;
 }
 
-orw_status orw_place_foresee(const orw_place *place, const char *final, bool *interrupted) {
+orw_status orw_place_validate(const orw_place *place, const char *final, bool *interrupted) {
     decision made = {.there = {.state = ORW_PLACE_EMPTY}};
     orw_status status = ORW_OK;
     if (orw_comm_rank(place->comm) == 0) {

@@ -16,6 +16,10 @@ void orw_model_clear(orw_model *model);
 
 /* ---------------------------------------------------------------- places ---------------------------------------- */
 
+static inline bool orw_is_dry_run(orw_mode mode) {
+    return mode == ORW_MODE_INSPECT || mode == ORW_MODE_ESTIMATE;
+}
+
 /* Keys whose default depends on the base model, and so is known only with the parents. */
 #define ORW_KEYS_OF_MODEL "finetune.clamp|solver.kind|solver.steps|solver.clip|solver.threshold"
 typedef enum orw_place_state { ORW_PLACE_EMPTY, ORW_PLACE_INTERRUPTED, ORW_PLACE_COMPLETE } orw_place_state;
@@ -33,7 +37,7 @@ bool orw_place_extends(const orw_place *place);
 /* Before anything is done, with `settings_only` before the parents are known: is there a result to go on with,
  * interrupted or to be extended, that orw_place_inspect and the loading of its checkpoint would refuse for its
  * settings? Changes nothing. Collective. */
-orw_status orw_place_foresee(const orw_place *place, const char *final, bool *interrupted);
+orw_status orw_place_validate(const orw_place *place, const char *final, bool *interrupted);
 /* `status`; if it is that of a file of the place that is not what it should be, the message says which directory to
  * remove.
  */

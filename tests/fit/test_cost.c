@@ -15,13 +15,12 @@ static orw_cost cost_of(const char *hidden, const char *optimiser, double muon) 
     if (!network) abort();
     const size_t P = orw_network_size(network);
     orw_estimator estimator = {.cost = &cost};
-    orw_context context = {.mode = ORW_MODE_ESTIMATE, .estimator = &estimator};
     if (orw_config_create(&config, tables) != ORW_OK) abort();
-    orw_config_attach(config, &context);
+    const orw_place place = {.config = config, .mode = ORW_MODE_ESTIMATE, .estimator = &estimator};
     if (orw_config_set(config, ORW_FORMAT("finetune.optimiser=%s", optimiser)) != ORW_OK ||
         orw_cost_remember(&estimator, ORW_FORMAT("optimiser %zu 0", P), (orw_unit_cost){1, 0}) != ORW_OK ||
         orw_cost_remember(&estimator, ORW_FORMAT("optimiser %zu 1", P), (orw_unit_cost){muon, 0}) != ORW_OK ||
-        orw_cost_add_updates(config, "finetune", network, 10, (orw_unit_cost){2, 0}, 1, 0) != ORW_OK)
+        orw_cost_add_updates(&place, "finetune", network, 10, (orw_unit_cost){2, 0}, 1, 0) != ORW_OK)
         diag("%s", orw_error_text());
     orw_dictionary_destroy(&estimator.timings);
     return cost;

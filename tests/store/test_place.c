@@ -48,11 +48,11 @@ static void test_leftovers(fixture *self) {
     snprintf(path, sizeof path, "%s/checkpoint.h5", place.directory);
     FILE *left = fopen(path, "w");
     if (left) fclose(left);
-    place.only_looks = true;
+    place.mode = ORW_MODE_INSPECT;
     ok(left && orw_place_inspect(&place, "model.h5", &state) == ORW_OK && state == ORW_PLACE_COMPLETE &&
            orw_file_exists(path),
-       "who only looks changes nothing");
-    place.only_looks = false;
+       "a dry run changes nothing");
+    place.mode = ORW_MODE_RUN;
     ok(orw_place_inspect(&place, "model.h5", &state) == ORW_OK && state == ORW_PLACE_COMPLETE && !orw_file_exists(path),
        "a checkpoint beside a complete result is removed");
 }
