@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "text.h"
 #include "textfile.h"
 
 #define LOWER "abcdefghijklmnopqrstuvwxyz0123456789_"
@@ -16,10 +17,6 @@ static bool is_among(const char *names, const char *key) {
         if (orw_is_choice(names, end)) return true;
     }
     return false;
-}
-
-static bool begins_with(const char *text, const char *start) {
-    return strncmp(text, start, strlen(start)) == 0;
 }
 
 /* Ends `text` at the first `separator` outside of quotes, as a command has them. Returns the rest, or NULL. */

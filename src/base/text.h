@@ -1,9 +1,24 @@
-/* text.h - strict conversions between text and numbers, shared by dictionaries and configuration; private to base. */
+/* text.h - the beginnings and ends of texts, and strict conversions between text and numbers. */
 #ifndef ORW_BASE_TEXT_H
 #define ORW_BASE_TEXT_H
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <string.h>
+#include <strings.h>
+
+static inline bool begins_with(const char *text, const char *start) {
+    return strncmp(text, start, strlen(start)) == 0;
+}
+
+static inline bool ends_with(const char *text, const char *end) {
+    return strlen(text) >= strlen(end) && strcmp(text + strlen(text) - strlen(end), end) == 0;
+}
+
+/* As ends_with, in any case: Windows writes DESIGNS.CSV. */
+static inline bool has_extension(const char *path, const char *end) {
+    return strlen(path) >= strlen(end) && strcasecmp(path + strlen(path) - strlen(end), end) == 0;
+}
 
 #define ORW_REAL_TEXT 32 /* bytes that hold any real's shortest text */
 

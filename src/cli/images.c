@@ -7,6 +7,7 @@
 #include <string.h>
 #include <sys/stat.h>
 
+#include "base/text.h"
 #include "images.h"
 #include "table/tabular.h"
 
@@ -89,11 +90,6 @@ orw_status orw_cli_images_read(const char *name, bool dataset, const orw_dataset
 }
 
 /* ---------------------------------------------------------------- out ------------------------------------------- */
-
-static bool ends_with(const char *text, const char *end) {
-    const size_t length = strlen(text), tail = strlen(end);
-    return length >= tail && strcmp(text + length - tail, end) == 0;
-}
 
 bool orw_cli_ending_fits(const char *to, const char *one, const char *other) {
     const char *slash = strrchr(to, '/'), *dot = strrchr(slash ? slash : to, '.');

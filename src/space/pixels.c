@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "base/local.h"
+#include "base/text.h"
 #include "kinds.h"
 #include "table/tabular.h"
 
@@ -43,10 +44,6 @@ orw_status orw_pixels_read(const orw_space *space, const char *path, float **mea
         ++*count;
     }
     return ORW_OK;
-}
-
-static bool ends_with(const char *text, const char *ending) {
-    return strlen(text) >= strlen(ending) && strcmp(text + strlen(text) - strlen(ending), ending) == 0;
 }
 
 orw_status orw_pixels_check_output(const orw_space *space, const orw_space_output *output, bool *shown) {

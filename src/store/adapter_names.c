@@ -6,6 +6,7 @@
  *
  * and MODULE.alpha in any of them. MODULE is diffusers' name of a layer, or Stability AI's. */
 #include "adapters.h"
+#include "base/text.h"
 
 #include <string.h>
 
@@ -16,10 +17,6 @@ typedef struct words {
     char part;             /* 'A', 'B' or, for alpha, 'a' */
     char adapter[LONGEST]; /* PEFT's name of the adapter; "" where there is none */
 } words;
-
-static bool starts_with(const char *text, const char *start) {
-    return strncmp(text, start, strlen(start)) == 0;
-}
 
 /* What stands between ".lora_A" and the end: nothing, or a dot and PEFT's name of the adapter. */
 static bool take_adapter(const char *rest, words *w) {
@@ -64,7 +61,7 @@ static const char *skip_wrappers(const char *name) {
         "base_model.model.", "transformer.", "unet.", "diffusion_model.", "model.",
         "module.",           "_orig_mod.",   "net.",  "lora_unet_",       "lora_transformer_"};
     for (size_t i = 0; i < sizeof wrappers / sizeof *wrappers;)
-        if (starts_with(name, wrappers[i])) {
+        if (begins_with(name, wrappers[i])) {
             name += strlen(wrappers[i]);
             i = 0;
         } else
@@ -74,7 +71,7 @@ static const char *skip_wrappers(const char *name) {
 
 bool orw_adapter_of_text(const char *name) {
     name = skip_wrappers(name);
-    return starts_with(name, "lora_te") || starts_with(name, "text_encoder");
+    return begins_with(name, "lora_te") || begins_with(name, "text_encoder");
 }
 
 /* The module of the base that `given` means, in its own name; false where the base has no such. */
@@ -135,7 +132,7 @@ static orw_status take_tensor(orw_safetensors *file, int i, const words *w, cons
     const char *given = skip_wrappers(w->module);
     const int count = find_module(base, given, modules[0]) ? 1 : orw_stability_layer(given, modules);
     if (!count) return ORW_OK;
-    if (!starts_with(modules[0], "transformer_blocks.") || !strstr(modules[0], ".attn.")) {
+    if (!begins_with(modules[0], "transformer_blocks.") || !strstr(modules[0], ".attn.")) {
         if (w->part == 'B') add_misfit(unfit, given);
         return ORW_OK;
     }

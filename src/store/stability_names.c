@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/text.h"
 #include "stored.h"
 
 enum { LONGEST = 160 };
@@ -196,10 +197,6 @@ static int last_block(const orw_safetensors *file) {
     return last;
 }
 
-static bool begins(const char *name, const char *start) {
-    return strncmp(name, start, strlen(start)) == 0;
-}
-
 /* A tensor that tells the transformer by its name, whatever stands before it: *before characters. */
 static const char *find_landmark(const orw_safetensors *file, int *before) {
     static const char landmark[] = "joint_blocks.0.x_block.attn.qkv.weight";
@@ -225,8 +222,8 @@ static orw_status restore_prefix(orw_safetensors *file) {
     snprintf(prefix, sizeof prefix, "%.*s", before, landmark);
     for (int i = 0; i < file->count; i++) {
         const char *old = file->tensors[i].name;
-        if (!begins(old, prefix) || strlen(old) >= LONGEST) continue;
-        if (begins(old, "first_stage_model.") || begins(old, "text_encoders.")) continue;
+        if (!begins_with(old, prefix) || strlen(old) >= LONGEST) continue;
+        if (begins_with(old, "first_stage_model.") || begins_with(old, "text_encoders.")) continue;
         snprintf(name, sizeof name, TRANSFORMER "%s", old + before);
         ORW_CALL(orw_safetensors_rename(file, i, name));
     }
@@ -239,15 +236,15 @@ orw_status orw_stability_names(orw_safetensors *file, bool decoder) {
     const int last = last_block(file), stages = stages_of(file), count = file->count;
     for (int i = 0; i < count; i++) {
         const char *name = file->tensors[i].name;
-        bool aside = begins(name, decoder ? TRANSFORMER : "first_stage_model.");
-        for (size_t k = 0; k < COUNT(others); k++) aside = aside || begins(name, others[k]);
-        if (decoder && begins(name, DECODER))
+        bool aside = begins_with(name, decoder ? TRANSFORMER : "first_stage_model.");
+        for (size_t k = 0; k < COUNT(others); k++) aside = aside || begins_with(name, others[k]);
+        if (decoder && begins_with(name, DECODER))
             ORW_CALL(name_decoder(file, i, stages));
-        else if (decoder && begins(name, "first_stage_model."))
+        else if (decoder && begins_with(name, "first_stage_model."))
             ORW_CALL(orw_safetensors_rename(file, i, NULL)); /* the encoder */
         else if (aside)
             ORW_CALL(orw_safetensors_rename(file, i, NULL));
-        else if (begins(name, TRANSFORMER))
+        else if (begins_with(name, TRANSFORMER))
             ORW_CALL(name_transformer(file, i, last));
     }
     return ORW_OK;

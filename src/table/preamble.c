@@ -1,10 +1,7 @@
 /* preamble.c - what COMSOL, Fluent and LabVIEW write above their tables becomes comments or empty lines. Every line
  * keeps its number. */
+#include "base/text.h"
 #include "table.h"
-
-static bool begins_with(const char *text, const char *start) {
-    return strncmp(text, start, strlen(start)) == 0;
-}
 
 static char *next_line(char *line) {
     line = strchrnul(line, '\n');

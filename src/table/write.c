@@ -4,6 +4,7 @@
 #include <strings.h>
 
 #include "base/local.h"
+#include "base/text.h"
 #include "data/dataset.h"
 #include "table.h"
 
@@ -113,13 +114,8 @@ const double *orw_sheet_extra(const orw_sheet *sheet, const char *name) {
     return NULL;
 }
 
-static bool ends_with(const char *path, const char *ending) {
-    const char *dot = strrchr(path, '.');
-    return dot && strcasecmp(dot, ending) == 0;
-}
-
 bool orw_sheet_takes(const char *path) {
-    return ends_with(path, ".csv") || ends_with(path, ".tsv") || ends_with(path, ".npy");
+    return has_extension(path, ".csv") || has_extension(path, ".tsv") || has_extension(path, ".npy");
 }
 
 /* Excel takes a file for UTF-8 only by its byte order mark; other readers are spared it where nothing needs it. */
@@ -139,16 +135,16 @@ static orw_status write_npy(const orw_sheet *sheet, const char *path) {
 }
 
 orw_status orw_sheet_write(const orw_sheet *sheet, const char *path, bool decimal_comma) {
-    if (ends_with(path, ".npy")) return write_npy(sheet, path);
+    if (has_extension(path, ".npy")) return write_npy(sheet, path);
     ORW_LOCAL(orw_free) char *text = NULL;
     size_t length = 0;
     FILE *out = open_memstream(&text, &length);
     if (out) orw_sheet_print_mark(sheet->columns, out);
     if (out)
         orw_sheet_print(sheet,
-                        ends_with(path, ".tsv") ? '\t'
-                        : decimal_comma         ? ';'
-                                                : ',',
+                        has_extension(path, ".tsv") ? '\t'
+                        : decimal_comma             ? ';'
+                                                    : ',',
                         decimal_comma ? ',' : '.', out);
     const bool failed = !out || ferror(out);
     if ((out && fclose(out) != 0) || failed)

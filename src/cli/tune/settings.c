@@ -9,6 +9,7 @@
 #include "base/home.h"
 #include "base/named.h"
 #include "base/redact.h"
+#include "base/text.h"
 #include "base/textfile.h"
 #include "fit/prompted.h"
 #include "model/blend.h"
@@ -20,10 +21,6 @@
 #include "store/pipeline.h"
 #include "store/store.h"
 #include "tune.h"
-
-static bool ends_with(const char *text, const char *end) {
-    return strlen(text) >= strlen(end) && strcasecmp(text + strlen(text) - strlen(end), end) == 0;
-}
 
 typedef enum task { TABLE, FOLDER, LATENT, PIXELS, DIFFUSION, TEXT, TORCH, TORCH_MEDIUM, TORCH_LARGE } task;
 
@@ -131,7 +128,7 @@ static orw_status start_from_data(const char *kind, const char *path, tune_setti
 /* Weights that need `orw import` first, and models of diffusers other than a U-Net. */
 static orw_status check_imported(const char *source, const char *path) {
     char class[ORW_JSON_TEXT];
-    if (ends_with(path, ".safetensors") || ends_with(path, ".safetensors.index.json"))
+    if (has_extension(path, ".safetensors") || has_extension(path, ".safetensors.index.json"))
         return orw_error(ORW_ERR_INPUT,
                          "%s: found weights alone, expected the folder of their pipeline, or the model file that `orw "
                          "import` makes of them",
@@ -164,7 +161,7 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
                          source, path);
     ORW_CALL(check_imported(source, path));
     if (orw_model_text_input(path) == ORW_READS_ENCODED) return orw_tune_start_from_sd3(request, path, settings);
-    if (ends_with(path, ".h5") || orw_cli_is_folder(path)) return start_from_model(request, given, path, settings);
+    if (has_extension(path, ".h5") || orw_cli_is_folder(path)) return start_from_model(request, given, path, settings);
     return start_from_data("table", source, settings);
 }
 
@@ -173,7 +170,7 @@ static orw_status set_source(const tune_request *request, const orw_dictionary *
 /* Of FILE.py or FILE.py:FUNCTION, the length of the file's name; 0 for any other reward. */
 static int python_file_length(const char *reward) {
     const int length = (int)strcspn(reward, ":");
-    return ends_with(ORW_FORMAT("%.*s", length, reward), ".py") ? length : 0;
+    return has_extension(ORW_FORMAT("%.*s", length, reward), ".py") ? length : 0;
 }
 
 static orw_status set_reward(const tune_request *request, orw_dictionary *keys) {
