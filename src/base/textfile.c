@@ -8,6 +8,9 @@
 #include <sys/stat.h>
 #include <utf8proc.h>
 
+#include "local.h"
+#include "text.h"
+
 static orw_status refuse_length(const char *path, size_t most) {
     static const char *const units[] = {"bytes", "KiB", "MiB", "GiB"};
     int unit = 0;
@@ -44,57 +47,58 @@ static orw_status refuse_documents(const char *path, const char *bytes) {
                                            {"{\\rtf", "rich text (RTF)"},
                                            {"\x1f\x8b", "compressed by gzip"}};
     for (size_t k = 0; k < sizeof kinds / sizeof *kinds; k++)
-        if (strncmp(bytes, kinds[k][0], strlen(kinds[k][0])) == 0)
+        if (begins_with(bytes, kinds[k][0]))
             return orw_error(ORW_ERR_INPUT, "%s: is %s, expected plain text: save it as that", path, kinds[k][1]);
     return ORW_OK;
 }
 
-typedef struct encoding {
-    size_t width; /* bytes of a code unit */
-    bool big;     /* its most significant one first */
-} encoding;
+/* Those of the C library. GNU libiconv, as in conda's environments, hides <iconv.h> by one that needs its library. */
+void *iconv_open(const char *to, const char *from);
+size_t iconv(void *converter, char **from, size_t *from_left, char **to, size_t *to_left);
+int iconv_close(void *converter);
 
-static uint32_t unit_at(const char *bytes, encoding e) {
-    uint32_t unit = 0;
-    for (size_t i = 0; i < e.width; i++) unit = unit << 8 | (uint8_t)bytes[e.big ? i : e.width - 1 - i];
-    return unit;
+/* UTF-32's mark begins as that of UTF-16. */
+static bool has_utf16_mark(const char *bytes, size_t count) {
+    return begins_with(bytes, "\xfe\xff") || (begins_with(bytes, "\xff\xfe") && (count < 4 || bytes[2] || bytes[3]));
 }
 
-/* By the byte order mark or, without one, by two characters of ASCII. */
-static encoding encoding_of(const char *bytes, size_t count) {
-    static const encoding wide[] = {{4, false}, {4, true}, {2, false}, {2, true}};
-    for (size_t k = 0; k < sizeof wide / sizeof *wide; k++) {
-        const encoding e = wide[k];
-        const uint32_t first = count >= e.width ? unit_at(bytes, e) : 0;
-        const uint32_t second = count >= 2 * e.width ? unit_at(bytes + e.width, e) : 0;
-        if (first == 0xfeff || (first && first < 0x80 && second && second < 0x80)) return e;
-    }
-    return (encoding){1, false};
+/* The bytes before the first that is NUL or not UTF-8. */
+static size_t utf8_length(const char *bytes) {
+    const char *at = bytes;
+    for (int length; *at && (length = (uint8_t)*at < 0x80 ? 1 : orw_text_character(at));) at += length;
+    return (size_t)(at - bytes);
 }
 
-/* Not by iconv, whose tables for these are modules that slim images and compute nodes lack. */
-static orw_status to_utf8(const char *path, encoding e, char **bytes, size_t *count) {
-    char *text = malloc(*count / 2 * 3 + 1);
-    size_t at = 0, used = 0;
+static size_t line_at(const char *text, size_t end) {
+    size_t line = 1;
+    for (size_t at = 0; at < end; at++) line += text[at] == '\n';
+    return line;
+}
+
+static orw_status to_utf8(const char *path, const char *encoding, const char *remedy, char **bytes, size_t *count) {
+    void *converter = iconv_open("UTF-8", encoding);
+    if (converter == (void *)-1)
+        return orw_error(ORW_ERR_INPUT, "%s: iconv cannot read %s; %s", path, encoding, remedy);
+    size_t left = *count, room = 4 * *count;
+    char *text = malloc(room + 1), *from = *bytes, *to = text;
+    if (text) iconv(converter, &from, &left, &to, &room);
+    iconv_close(converter);
     if (!text) return orw_error(ORW_ERR_SYSTEM, "%s: no memory for its text", path);
-    for (; at + e.width <= *count; at += e.width) {
-        uint32_t code = unit_at(*bytes + at, e);
-        const uint32_t next = e.width == 2 && at + 4 <= *count ? unit_at(*bytes + at + 2, e) : 0;
-        if (code >= 0xd800 && code < 0xdc00 && next >= 0xdc00 && next < 0xe000) { /* a pair of surrogates */
-            code = 0x10000 + ((code - 0xd800) << 10) + (next - 0xdc00);
-            at += 2;
-        }
-        if (code > 0x10ffff || !utf8proc_codepoint_valid((int32_t)code)) break;
-        used += (size_t)utf8proc_encode_char((int32_t)code, (uint8_t *)text + used);
-    }
-    text[used] = '\0';
     free(*bytes);
-    *bytes = text;
-    if (at < *count)
-        return orw_error(ORW_ERR_INPUT, "%s: begins as UTF-%zu but is cut or damaged at byte %zu: save it as UTF-8",
-                         path, 8 * e.width, at);
-    *count = used;
-    return ORW_OK;
+    *to = '\0', *bytes = text, *count = (size_t)(to - text);
+    if (left == 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s:%zu: is cut, damaged or not %s; %s", path, line_at(text, *count), encoding,
+                     remedy);
+}
+
+static orw_status decode(const char *path, const orw_encoding *other, char **bytes, size_t *count) {
+    if (has_utf16_mark(*bytes, *count)) return to_utf8(path, "UTF-16", "save it as UTF-8", bytes, count);
+    const size_t valid = other ? utf8_length(*bytes) : *count;
+    if (valid == *count) return ORW_OK;
+    if (begins_with(*bytes, "\xef\xbb\xbf")) return to_utf8(path, "UTF-8", "save it as that again", bytes, count);
+    const char *remedy = ORW_FORMAT("save it as UTF-8, or name its encoding, as by --set %s=windows-1252", other->key);
+    if (*other->name) return to_utf8(path, other->name, remedy, bytes, count);
+    return orw_error(ORW_ERR_INPUT, "%s:%zu: is not UTF-8; %s", path, line_at(*bytes, valid), remedy);
 }
 
 /* A mark may begin any line of files that were joined; CR CR LF is what Python's csv writes on Windows. */
@@ -102,7 +106,8 @@ static orw_status plain_lines(const char *path, char *text, size_t count) {
     size_t to = 0, line = 1;
     if (count > 0 && text[count - 1] == 0x1a) count--; /* how `copy a + b` ends a file */
     for (size_t at = 0; at < count; at++) {
-        if (!text[at]) return orw_error(ORW_ERR_INPUT, "%s:%zu: a NUL byte: expected a text file in UTF-8", path, line);
+        if (!text[at])
+            return orw_error(ORW_ERR_INPUT, "%s:%zu: a NUL byte: expected plain text: save it as UTF-8", path, line);
         if ((to == 0 || text[to - 1] == '\n') && strncmp(text + at, "\xef\xbb\xbf", 3) == 0) {
             at += 2;
         } else if (text[at] != '\r' || (text[at + 1] != '\n' && strncmp(text + at, "\r\r\n", 3) != 0)) {
@@ -114,31 +119,33 @@ static orw_status plain_lines(const char *path, char *text, size_t count) {
     return ORW_OK;
 }
 
-static orw_status read_text(FILE *file, const char *path, size_t most, char **text) {
+static orw_status read_text(FILE *file, const char *path, size_t most, const orw_encoding *other, char **text) {
+    ORW_LOCAL(orw_free) char *bytes = NULL;
     size_t count = 0;
-    ORW_CALL(read_bytes(file, path, most, text, &count));
-    ORW_CALL(refuse_documents(path, *text));
-    const encoding e = encoding_of(*text, count);
-    if (e.width > 1) ORW_CALL(to_utf8(path, e, text, &count));
-    return plain_lines(path, *text, count);
+    ORW_CALL(read_bytes(file, path, most, &bytes, &count));
+    ORW_CALL(refuse_documents(path, bytes));
+    ORW_CALL(decode(path, other, &bytes, &count));
+    ORW_CALL(plain_lines(path, bytes, count));
+    *text = bytes, bytes = NULL;
+    return ORW_OK;
 }
 
 orw_status orw_text_read_stream(FILE *file, const char *path, size_t most, char **text) {
     *text = NULL;
-    const orw_status status = read_text(file, path, most, text);
-    if (status == ORW_OK) return ORW_OK;
-    free(*text);
+    return read_text(file, path, most, NULL, text);
+}
+
+orw_status orw_text_read_encoded(const char *path, size_t most, const orw_encoding *other, char **text) {
     *text = NULL;
+    FILE *file = orw_open_plain(path);
+    if (!file) return ORW_ERR_INPUT;
+    const orw_status status = read_text(file, path, most, other, text);
+    fclose(file);
     return status;
 }
 
 orw_status orw_text_read(const char *path, size_t most, char **text) {
-    *text = NULL;
-    FILE *file = orw_open_plain(path);
-    if (!file) return ORW_ERR_INPUT;
-    const orw_status status = orw_text_read_stream(file, path, most, text);
-    fclose(file);
-    return status;
+    return orw_text_read_encoded(path, most, NULL, text);
 }
 
 /* Bytes of the first character; not positive at the end and where it is not UTF-8. */

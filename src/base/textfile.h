@@ -5,11 +5,17 @@
 
 #include "base.h"
 
-/* A file of at most `most` bytes as a string that the caller frees (NULL after a failure): UTF-16 and UTF-32 become
+/* A file of at most `most` bytes as a string that the caller frees (NULL after a failure): UTF-16 with its mark becomes
  * UTF-8, byte order marks go, every kind of line end becomes \n. Other bytes stay, since comments and names of files
  * need not be UTF-8: see orw_text_flaw. ORW_ERR_INPUT, with what it is, for a workbook, rich text or binary data. */
 orw_status orw_text_read(const char *path, size_t most, char **text);
-/* The same of an open file, which may be a pipe; `path` names it in errors. */
+/* The key that names an encoding, and its value: a name that iconv knows, or "". */
+typedef struct orw_encoding {
+    const char *key, *name;
+} orw_encoding;
+/* The same, but all of it becomes UTF-8: a file that is not, and has no mark, is in the `other` encoding or refused. */
+orw_status orw_text_read_encoded(const char *path, size_t most, const orw_encoding *other, char **text);
+/* As orw_text_read, of an open file, which may be a pipe; `path` names it in errors. */
 orw_status orw_text_read_stream(FILE *file, const char *path, size_t most, char **text);
 
 /* Bytes of the character that `text` begins with; 0 at its end, and where it is not UTF-8. */

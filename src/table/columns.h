@@ -42,7 +42,8 @@ typedef struct orw_schema_corrections {
     struct json_t *rows, *notes; /* private */
 } orw_schema_corrections;
 /* A missing file has none. A column that `types`, the value of data.types, names keeps that type, with a warning. */
-orw_status orw_schema_read(const char *path, const char *types, orw_schema_corrections *corrections);
+orw_status orw_schema_read(const char *path, const char *encoding, const char *types,
+                           orw_schema_corrections *corrections);
 void orw_schema_corrections_clear(orw_schema_corrections *corrections);
 /* Of typed columns. Corrected rows and the user's columns stay as they were read. */
 orw_status orw_schema_write(const char *path, const orw_columns *columns, const orw_schema_corrections *corrections);

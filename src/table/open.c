@@ -45,6 +45,9 @@ const orw_option orw_tabular_options[] = {
      STAGE},
     {"data.decimal", ORW_CHOICE, "", "auto", 0, 0, "auto|point|comma",
      "of a table: its decimal mark; auto: as its numbers show", STAGE},
+    {"data.encoding", ORW_TEXT, "", "", 0, 0, NULL,
+     "of a table that is neither UTF-8 nor UTF-16 with its mark: its encoding, such as windows-1252 (iconv -l)",
+     ORW_INCIDENTAL}, /* results depend on the digest of what is read */
     {"data.scores", ORW_TEXT, "", "", 0, 0, NULL,
      "of a table: a column of results that the reward would give, which a run with finetune.calls starts from; cells "
      "may be empty",

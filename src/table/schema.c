@@ -225,13 +225,13 @@ static orw_status read_copy(const char *path, json_t *written) {
     return ORW_OK;
 }
 
-orw_status orw_schema_read(const char *path, const char *types, orw_schema_corrections *corrections) {
+orw_status orw_schema_read(const char *path, const char *encoding, const char *types,
+                           orw_schema_corrections *corrections) {
     ORW_LOCAL(orw_free) char *text = NULL, *merged = NULL;
     json_auto_t *written = json_object();
     size_t size = 0;
     if (!orw_file_exists(path)) return ORW_OK;
-    ORW_CALL(orw_text_read(path, MOST_BYTES, &text));
-    ORW_CALL(orw_text_from_windows1252(path, &text));
+    ORW_CALL(orw_text_read_encoded(path, MOST_BYTES, &(orw_encoding){"data.encoding", encoding}, &text));
     ORW_CALL(read_copy(COPY_OF(path), written));
     *corrections = (orw_schema_corrections){.rows = json_object(), .notes = json_object()};
     FILE *out = open_memstream(&merged, &size);

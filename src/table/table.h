@@ -58,11 +58,6 @@ char *orw_text_shortened(const char *text, char shortened[ORW_SHORT_TEXT]); /* f
 void orw_cell_print(const char *text, char separator, FILE *out); /* quoted and guarded where it has to be */
 void orw_sheet_print_mark(const orw_columns *columns, FILE *out); /* the byte order mark, if they need one */
 
-/* ---- windows1252.c */
-
-/* Replaces the text by one in which the bytes that are not UTF-8 are read in this encoding. */
-orw_status orw_text_from_windows1252(const char *path, char **text);
-
 /* ---- preamble.c */
 
 void orw_preamble_simplify(char *text);

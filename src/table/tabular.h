@@ -29,7 +29,7 @@ void orw_columns_restore(const orw_columns *columns, int count, const float *z, 
 
 /* ---------------------------------------------------------------- data sets ------------------------------------- */
 
-extern const orw_option orw_tabular_options[]; /* data.columns, data.drop, data.class, data.header, data.decimal */
+extern const orw_option orw_tabular_options[]; /* how a file is read: data.columns, data.header, .. */
 bool orw_tabular_is_named(const char *name);   /* does it begin with "table:"? */
 /* table:FILE (CSV, TSV, .npy, .npz), table:FILE.npz:/ARRAY or table:FILE.h5:/SET, by these keys of `config`.
  * ORW_ERR_INPUT names the line and the column of what is no number. */

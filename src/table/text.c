@@ -311,8 +311,8 @@ orw_status orw_draft_read_text(orw_table_draft *draft) {
     r->draft = draft;
     r->classes.path = draft->path;
     r->mark = (orw_decimal)orw_choice_of("point|comma|auto", mark, strlen(mark));
-    ORW_CALL(orw_text_read(draft->path, ORW_MOST_BYTES, &r->text));
-    ORW_CALL(orw_text_from_windows1252(draft->path, &r->text));
+    const orw_encoding encoding = {"data.encoding", orw_config_text(draft->config, "data.encoding")};
+    ORW_CALL(orw_text_read_encoded(draft->path, ORW_MOST_BYTES, &encoding, &r->text));
     orw_preamble_simplify(r->text);
     ORW_CALL(find_columns(r));
     while (orw_layout_next(&r->row, draft->width)) {

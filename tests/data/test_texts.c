@@ -127,9 +127,10 @@ static void test_wide(void) {
     swab(text, swapped, sizeof text);
     ok(look_with("captions.tsv", text, sizeof text - 2) && strcmp(said, read) == 0, "UTF-16");
     ok(look_with("captions.tsv", swapped, sizeof text - 2) && strcmp(said, read) == 0, "in the other order");
-    ok(look_with("captions.tsv", text + 1, sizeof text - 4) && strcmp(said, read) == 0, "without its mark");
-    ok(look_with("captions.tsv", wider, sizeof wider - 4) && strcmp(said, read) == 0, "UTF-32");
-    ok(!look_with("captions.tsv", text, 16) && strstr(said, "UTF-16 but is cut"), "half a character: %s", said);
+    ok(!look_with("captions.tsv", text + 1, sizeof text - 4) && strstr(said, "save it as UTF-8"), "without its mark");
+    ok(!look_with("captions.tsv", wider, sizeof wider - 4) && strstr(said, "save it as UTF-8"), "UTF-32");
+    ok(!look_with("captions.tsv", text, 16) && strstr(said, "is cut, damaged or not UTF-16"), "half a character: %s",
+       said);
 }
 
 static void picture(const char *folder, const char *path) {

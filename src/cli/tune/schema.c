@@ -91,7 +91,7 @@ orw_status orw_tune_read_schema(const tune_request *request, tune_settings *sett
     const char *path = ORW_FORMAT("%s/schema.csv", request->out);
     if (!has_schema(settings)) return ORW_OK;
     ORW_LOCAL(orw_network_destroy) orw_network *base = load_base_model(request, settings);
-    ORW_CALL(orw_schema_read(path, value_of(settings, "data.types"), corrections));
+    ORW_CALL(orw_schema_read(path, value_of(settings, "data.encoding"), value_of(settings, "data.types"), corrections));
     if (corrections->types) ORW_CALL(take_corrections(path, corrections->types, base, settings));
     return keep_confirmed_types(base, settings);
 }
