@@ -135,7 +135,7 @@ static orw_status open_rewards(experiment *self) {
                                    .caption = self->prompts.texts ? caption : NULL,
                                    .example = &first_prompt,
                                    .context = self};
-    ORW_CALL(orw_program_check_rewards(self->program, &self->host));
+    ORW_CALL(orw_program_check_rewards(self->program, &self->host, NULL));
     return orw_rewards_open(&self->host, &self->rewards);
 }
 

@@ -173,7 +173,7 @@ orw_status check_rewards(experiment *self) {
                                    .caption = tell_caption,
                                    .example = self->example,
                                    .context = self};
-    return orw_program_check_rewards(self->program, &self->host);
+    return orw_program_check_rewards(self->program, &self->host, NULL);
 }
 
 orw_rewards rewards_of(const experiment *self, const orw_config *config) {

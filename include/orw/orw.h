@@ -142,6 +142,7 @@ orw_status orw_model_load(const char *path, orw_network **network, float **value
 typedef struct orw_tape orw_tape; /* scratch memory for the operators of networks */
 typedef struct orw_model orw_model;
 typedef struct orw_reward_host orw_reward_host;
+typedef struct orw_scores orw_scores;
 
 /* Samples that are scored together, one shard or a piece of it, whatever the number of ranks. */
 typedef struct orw_scored {
@@ -186,6 +187,7 @@ typedef struct orw_reward_part {
     char column[ORW_REWARD_NAME + 16];    /* "part_LABEL", "watched_LABEL", each label once */
     char deviation[ORW_REWARD_NAME + 24]; /* "watched_LABEL_sd" */
     orw_reward *reward;
+    uint64_t key; /* that its scores are stored under */
 } orw_reward_part;
 /* The reward that is trained on, sum over its parts of weight times score, and behind them those that evaluations also
  * score (evaluate.rewards). */
@@ -194,6 +196,7 @@ typedef struct orw_rewards {
     int count, trained; /* parts in all; the first `trained` make the reward */
     bool owned;         /* are they destroyed with this? */
     orw_reward_part part[ORW_MOST_REWARDS];
+    orw_scores *scores; /* what a results folder knows of them; borrowed. NULL in a program of your own */
 } orw_rewards;
 orw_rewards orw_rewards_only(orw_reward *reward); /* of weight 1; borrowed */
 

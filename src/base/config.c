@@ -113,7 +113,6 @@ orw_status orw_config_derive(const orw_config *from, const char *const *override
     orw_status status =
         made && made->settings ? copy_values(from, made) : orw_error(ORW_ERR_SYSTEM, "no memory for a configuration");
     if (status == ORW_OK) orw_config_set_alias(made, from->alias, from->alias_context);
-    if (status == ORW_OK) made->context = from->context;
     for (; status == ORW_OK && *overrides; overrides++) status = orw_config_set(made, *overrides);
     if (status != ORW_OK) orw_config_destroy(derived);
     return status;

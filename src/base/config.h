@@ -21,8 +21,7 @@ struct orw_config {
     const void *alias_context;
     orw_config_line **lines;
     int line_count;
-    const char *quoted;          /* see orw_config_quoted */
-    struct orw_context *context; /* borrowed; NULL: none */
+    const char *quoted; /* see orw_config_quoted */
 };
 
 /* Checks `value` against the option and makes its canonical text (caller frees): equal values have equal texts.

@@ -233,8 +233,7 @@ static orw_status open_all(const char *key, const orw_cli_scored *asked, orw_cli
     scorer->host.example = scorer->conditions;
     for (int m = 0; m < asked->models.count; m++) ORW_CALL(load_model(scorer, asked->models.texts[m], m));
     ORW_CALL(orw_tape_create(&scorer->tape));
-    orw_config_attach(scorer->config, &scorer->context);
-    ORW_CALL(orw_space_prepare_rewards(&scorer->space, scorer->config));
+    ORW_CALL(orw_space_describe_samples(&scorer->space, &scorer->host));
     return orw_rewards_parse(key, asked->expression, &scorer->host, &scorer->rewards);
 }
 
@@ -252,7 +251,7 @@ void orw_cli_scorer_close(orw_cli_scorer *scorer) {
     free(scorer->conditions);
     scorer->conditions = NULL;
     orw_sprites_destroy(&scorer->sprites);
-    orw_space_release_rewards(scorer->config);
+    orw_columns_destroy(&scorer->host.columns);
     orw_dataset_destroy(&scorer->data);
     orw_config_destroy(&scorer->config);
 }

@@ -29,7 +29,6 @@ typedef struct orw_cli_scorer {
     orw_config *config;
     orw_dataset *data;
     orw_space space;
-    orw_context context;
     orw_sprites *sprites; /* of scenes with captions */
     orw_model model[ORW_CLI_MODELS];
     char role_text[ORW_CLI_MODELS][ORW_REWARD_NAME];

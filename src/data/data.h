@@ -101,10 +101,20 @@ orw_status orw_dataset_open(const char *name, const orw_dataset_options *options
 /* Every image as the options say; sealed anew where that changes anything. */
 orw_status orw_dataset_reshape(const orw_dataset_options *options, orw_dataset *dataset);
 
+/* Samples with a score each. It owns both arrays. */
+typedef struct orw_score_list {
+    int count;
+    float *samples;
+    double *scores;
+    uint64_t digest; /* of both, where they came with the data */
+} orw_score_list;
+void orw_score_list_clear(orw_score_list *list);
+
 /* The images of an experiment, training and test part. */
 typedef struct orw_images {
     orw_dataset *train, *test;
-    char parents[256]; /* the line that names them in the identity of all that is learnt from them */
+    char parents[256];     /* the line that names them in the identity of all that is learnt from them */
+    orw_score_list scored; /* a table's distinct rows that have a score (data.scores) */
 } orw_images;
 /* "data.*" of an experiment whose data set is `preset` if nothing else is said. auto: CIFAR-10 where its files are
  * found, else sprites (their keys are orw_sprite_options of scenes/scenes.h). */

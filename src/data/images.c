@@ -1,6 +1,7 @@
 /* images.c - the images of an experiment, by data.set: what is learnt from and what is tested on. auto: CIFAR-10 where
  * it is found, else sprites on backgrounds, which come with the source. */
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "sets.h"
@@ -110,7 +111,14 @@ orw_status orw_images_tell(orw_images *images, orw_dictionary *about) {
     return orw_dictionary_set(about, "data.test", "%s sha256 %s", images->test->name, images->test->digest);
 }
 
+void orw_score_list_clear(orw_score_list *list) {
+    free(list->samples);
+    free(list->scores);
+    *list = (orw_score_list){0};
+}
+
 void orw_images_clear(orw_images *images) {
+    orw_score_list_clear(&images->scored);
     orw_dataset_destroy(&images->test);
     orw_dataset_destroy(&images->train);
 }

@@ -241,7 +241,8 @@ static orw_status add_run(trial *self) {
     ORW_CALL(add_evaluations(self, times, orw_config_bool(config, "evaluate.trajectory") ? ceil(rounds / apart) : 0,
                              &bytes));
     if (orw_budget_calls(config))
-        ORW_CALL(orw_search_add_cost(self->setup->place, orw_network_columns(self->setup->network)));
+        ORW_CALL(orw_search_add_cost(self->setup->place, orw_scores_budget(self->setup->rewards->scores),
+                                     orw_network_columns(self->setup->network)));
     return add_rounds(self, bytes);
 }
 

@@ -8,7 +8,6 @@
 #include "base/local.h"
 #include "finetune.h"
 #include "model/latent.h"
-#include "reward/score_cache.h"
 
 /* The columns of every experiment; the values are written for orw_evaluate. */
 #define EVALUATION(_)                                                                                                  \
@@ -97,8 +96,8 @@ static orw_status take_designs(const orw_finetune_setup *setup, const orw_search
     self->designs = calloc((size_t)most * orw_image_size(setup), sizeof *self->designs);
     if (!self->designs) return orw_error(ORW_ERR_SYSTEM, "no memory for %d designs", most);
     if (self->clock.round == 0)
-        return orw_search_first_designs(setup->place->config, orw_network_columns(setup->network), most, self->designs,
-                                        &self->design_count);
+        return orw_search_first_designs(setup->place->config, orw_scores_budget(setup->rewards->scores),
+                                        orw_network_columns(setup->network), most, self->designs, &self->design_count);
     self->design_count = orw_search_best_designs(search, most, self->designs);
     return ORW_OK;
 }
@@ -109,7 +108,7 @@ orw_status orw_evaluation_open(const orw_finetune_setup *setup, orw_pace *pace, 
     int count = orw_config_int(config, "evaluate.count");
     *evaluation = (orw_evaluation){.policy = {setup->network, values}, .clock = clock};
     orw_pace_begin(pace, "evaluation after round", (int64_t)clock.round);
-    if (search || (orw_score_cache_of(config) && clock.round == 0)) {
+    if (search || (orw_scores_budget(setup->rewards->scores) && clock.round == 0)) {
         const int shards = orw_config_int(config, "parallel.shards");
         ORW_CALL(orw_comm_agree(setup->place->comm, take_designs(setup, search, count, evaluation)));
         count = (evaluation->design_count + shards - 1) / shards * shards;

@@ -42,7 +42,6 @@ orw_status orw_leave_out_unscored(orw_sample_set *set, uint64_t seed);
 /* part[plan.batch, parts] on every rank; with the set's `prompts` part[plan.batch, prompts, parts]. Collective. */
 orw_status orw_score_pieces(const orw_sample_set *set, double *part);
 enum { ORW_MOST_RECHECKED = 32 }; /* samples that it scores twice in a run, rounded up to two or more pieces */
-orw_status orw_score_cached(const orw_sample_set *set, double *part); /* the same, where there is a score cache */
 /* Did the rewards give sample i no finite number, whatever it counts as? The share of such samples. */
 bool orw_is_unscored(const orw_rewards *rewards, const orw_batch *batch, int i);
 double orw_unscored_share(const orw_rewards *rewards, const orw_batch *batch);

@@ -6,9 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "finetune.h"
-#include "reward/score_cache.h"
+#include "reward/scores.h"
 
 /* The part that makes a sample's reward what it is. */
 static const char *blamed(const orw_rewards *rewards, const orw_batch *batch, int i) {
@@ -69,9 +68,34 @@ static double worst_of(const orw_batch *scored) {
 
 /* The batches of a budget are small, so one may well fail as a whole. */
 static double worst_of_trial(const orw_sample_set *set) {
-    const orw_score_list *tried = &orw_context_of(set->setup->place->config)->tried;
+    const orw_score_list *tried = &orw_scores_budget(set->setup->rewards->scores)->tried;
     orw_warn("%s: the reward failed on every design", set->pace->stage);
     return worst_of(&(orw_batch){.plan.batch = tried->count, .reward = tried->scores});
+}
+
+static orw_status score_design(void *context, int i, int count) {
+    const orw_sample_set *set = context;
+    (void)count;
+    return orw_scores_get(set->setup->rewards, set->batch->parts, set->tape, orw_pool_rows(set->decoded), i,
+                          orw_ledger_scores(set));
+}
+
+/* part[plan.batch, parts] on a budget: single designs, on whichever rank is free. Collective. */
+static orw_status score_designs(orw_sample_set *set, double *part) {
+    const orw_comm *comm = set->setup->place->comm;
+    const orw_batch *batch = set->batch;
+    const orw_schedule schedule = orw_comm_size(comm) > 1 ? ORW_SCHEDULE_DYNAMIC : ORW_SCHEDULE_STATIC;
+    ORW_CALL(orw_pace_run(set->pace, &(orw_task){.name = "scoring",
+                                                 .plan = &batch->plan,
+                                                 .piece = 1,
+                                                 .schedule = schedule,
+                                                 .done = orw_ledger_row(set, ORW_ROW_SCORED),
+                                                 .work = score_design,
+                                                 .context = set}));
+    ORW_CALL(orw_merge_scores(set));
+    memcpy(part, orw_ledger_scores(set), (size_t)batch->plan.batch * (size_t)batch->parts * sizeof *part);
+    return orw_comm_agree(
+        comm, orw_scores_put(set->setup->rewards, batch->parts, orw_pool_rows(set->decoded), batch->plan.batch, part));
 }
 
 static const char *reward_named(const orw_finetune_setup *setup) {
@@ -89,8 +113,8 @@ orw_status orw_score_batch(orw_sample_set *set, orw_batch *scored) {
         ORW_CALL(orw_comm_agree(setup->place->comm,
                                 orw_decode_samples(setup, set->tape, batch->local, batch->x1, &set->images)));
     if (set->decoded) ORW_CALL(orw_pool_gather(set->decoded));
-    const bool cached = orw_score_cache_of(setup->place->config) != NULL;
-    ORW_CALL(cached ? orw_score_cached(set, scored->part) : orw_score_pieces(set, scored->part));
+    const bool cached = orw_scores_budget(setup->rewards->scores) != NULL;
+    ORW_CALL(cached ? score_designs(set, scored->part) : orw_score_pieces(set, scored->part));
     for (int i = 0; i < count; i++) {
         for (int p = 0; p < parts && broken[i / entries]; p++) scored->part[i * parts + p] = NAN;
         scored->reward[i] = orw_rewards_sum(setup->rewards, scored->part + i * parts);

@@ -7,11 +7,6 @@
 #include "base/redact.h"
 #include "frame.h"
 
-const orw_config *orw_common_config(const orw_config *config) {
-    const orw_context *context = orw_context_of(config);
-    return context ? context->common : config;
-}
-
 bool orw_is_axis(const orw_option *option) {
     /* Groups of samples are compared within a shard: a run may need another cut than the models it is made from. */
     if (strcmp(option->key, "parallel.shards") == 0) return true;

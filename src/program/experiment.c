@@ -1,11 +1,12 @@
 /* experiment.c - an experiment on images, step by step: read it from the bottom. */
 #include "experiment.h"
 
+#include <inttypes.h>
 #include <stdlib.h>
 
 #include "frame.h"
+#include "reward/scores.h"
 #include "samples.h"
-#include "scores.h"
 
 /* ---------------------------------------------------------------- models ---------------------------------------- */
 
@@ -85,11 +86,7 @@ static orw_status check_rewards(orw_experiment *self) {
     if (train) ORW_CALL(orw_metrics_check_classes(host->config, train));
     const orw_metric_offer offer = offer_to_metrics(self);
     ORW_CALL(orw_metrics_prepare(self->program->comm, &offer));
-    const orw_space space = orw_experiment_space(self);
-    if (space.kind->trial) /* a driver may have loaded the data by itself */
-        ORW_CALL(orw_comm_agree(self->program->comm, orw_space_prepare_rewards(&space, host->config)));
-    ORW_CALL(orw_comm_agree(self->program->comm, orw_scores_open(self)));
-    return orw_program_check_rewards(self->program, host);
+    return orw_program_check_rewards(self->program, host, self->conditions.count ? NULL : &self->images);
 }
 
 /* The experiment's own columns, and behind them those of evaluate.metrics. */
@@ -125,7 +122,10 @@ static orw_status make_measures(orw_experiment *self) {
     ORW_CALL(orw_comm_agree(self->program->comm, open_observer(self)));
     frame_runs(self);
     ORW_CALL(orw_run_choose_defaults(&self->runs));
-    return orw_scores_share(self);
+    const orw_budget *budget = orw_scores_budget(self->rewards.scores);
+    if (budget && budget->given.count)
+        orw_append(self->runs.parents, sizeof self->runs.parents, "scores = %016" PRIx64 "\n", budget->given.digest);
+    return orw_scores_begin(&self->rewards, self->program->comm);
 }
 
 /* ---------------------------------------------------------------- runs ------------------------------------------ */
@@ -156,8 +156,7 @@ static void clear(orw_experiment *self) {
     orw_metrics_destroy(&self->metrics);
     orw_rewards_clear(&self->rewards);
     clear_models(self);
-    orw_scores_close(self);
-    orw_space_release_rewards(self->program->config);
+    orw_columns_destroy(&self->host.columns);
     orw_images_clear(&self->images);
 }
 

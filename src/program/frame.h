@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "base/config_lines.h"
-#include "base/context.h"
 #include "experiment.h"
 #include "job_table.h"
 
@@ -63,8 +62,6 @@ orw_status orw_run_choose_defaults(const orw_run_frame *frame);
 
 /* ---- basis.c */
 
-/* program->common, for rewards.c. */
-const orw_config *orw_common_config(const orw_config *config);
 /* Does the key decide how a run is made, and nothing that it is made from or measured by? */
 bool orw_is_axis(const orw_option *option);
 /* Does the key, with this value, concern what a run is made from or measured by? */
@@ -85,8 +82,6 @@ char *orw_basis_name(const orw_config *common, const orw_config *config, const c
                      char name[ORW_BASIS_NAME]);
 #define BASIS_NAME(common, config, sub, stages) orw_basis_name(common, config, sub, stages, (char[ORW_BASIS_NAME]){""})
 #define REFERENCE_OF(program, config)           BASIS_NAME((program)->common, config, "base", ORW_STAGE_EVALUATE)
-#define REFERENCE_NAME(config)                  BASIS_NAME(orw_common_config(config), config, "base", ORW_STAGE_EVALUATE) /* rewards.c \
-                                                                                                                           */
 /* Refuses a run's `config` where other values have given the same name to a basis or a model. `labels`, empty at
  * first, remembers those of the runs before. */
 orw_status orw_basis_check(const orw_config *common, const orw_config *config, const char *origin,
@@ -155,8 +150,6 @@ bool orw_program_is_run(const orw_program *program, const orw_place *place);
 
 /* ---- stage.c, results.c */
 
-/* Also sets the copies that scores.c and rewards.c read. */
-void orw_program_set_mode(orw_program *program, orw_mode mode);
 /* --stage; NULL, "all": the last. ORW_ERR_INPUT for what is none. */
 orw_status orw_program_choose_stage(orw_program *program, const char *stage);
 /* Does --stage ask for rewards? Their checks are due even while no stage is on. */

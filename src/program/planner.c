@@ -7,7 +7,6 @@
 
 #include "frame.h"
 #include "loop/ranks.h"
-#include "reward/reward_history.h"
 
 /* ---------------------------------------------------------------- rows ------------------------------------------ */
 
@@ -110,7 +109,7 @@ static orw_status dry_run(orw_program *program, orw_program_body body, orw_mode 
     orw_comm *outer = program->comm, *own = NULL;
     ORW_CALL(orw_comm_alone(&own));
     const int saved = mute_stdout();
-    orw_program_set_mode(program, mode);
+    program->mode = mode;
     program->comm = own;
     program->table = table;
     const orw_status status = orw_selection_work(program, body);

@@ -5,12 +5,11 @@
 #include "base/home.h"
 #include "driver.h"
 #include "frame.h"
-#include "reward/reward_history.h"
+#include "reward/scores.h"
 
 /* What the command line says; much of it stands in the program. */
 typedef struct arguments {
     orw_program program;
-    orw_context context;
     const char *config_path, *output, *run, *set, *jobs;
     const char **sets;    /* all values of --set, NULL behind the last */
     const char **command; /* the words but for --jobs, NULL behind the last */
@@ -41,7 +40,7 @@ static const struct flag {
      "refuse to start unless there is an earlier run in DIR to go on with"},
     {"--allow-change", "", "", AT(program.allow_change),
      "what was interrupted may go on with other settings; the files' provenance says which"},
-    {"--keep-scores", "", "", AT(context.keep_scores),
+    {"--keep-scores", "", "", AT(program.keep_scores),
      "a reward that has changed still gives the same scores: stored scores and runs stay in use"},
     {"--extend", "", "", AT(program.extend),
      "complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep has\n"
@@ -127,9 +126,8 @@ static orw_status configure(orw_program *program, arguments *found, const orw_op
     if (found->run && !*found->run) return orw_error(ORW_ERR_INPUT, "--run: found '', expected a group or a run");
     ORW_CALL(declare(program, options));
     orw_config *config = program->config;
-    found->context.common = program->common = config;
-    orw_config_attach(config, &found->context);
-    orw_program_set_mode(program, is_dry_run(found) ? ORW_MODE_INSPECT : ORW_MODE_RUN);
+    program->common = config;
+    program->mode = is_dry_run(found) ? ORW_MODE_INSPECT : ORW_MODE_RUN;
     orw_config_set_alias(config, orw_groups_alias, NULL);
     ORW_CALL(orw_program_check_stages(program));
     if (found->config_path) ORW_CALL(orw_config_read(config, found->config_path));
@@ -279,8 +277,7 @@ static int end(orw_program *program, orw_status status) {
     if (program->by_other_code > 1)
         orw_warn("%s: %d of the results there were made by other code", program->output, program->by_other_code);
     orw_program_release(program);
-    orw_context *context = program->config ? orw_context_of(program->config) : NULL;
-    if (context) orw_reward_history_destroy(&context->reward_history);
+    orw_scores_destroy(&program->scores);
     orw_dictionary_destroy(&program->about);
     orw_config_destroy(&program->config);
     const int exit_status = orw_comm_end(&program->comm, program->incomplete ? ORW_OK : status);

@@ -14,6 +14,7 @@ typedef struct orw_program {
     orw_config *common;              /* without the keys that groups set */
     struct orw_job_table *table;     /* receives what the planner's dry runs find; else NULL */
     struct orw_estimator *estimator; /* in ORW_MODE_ESTIMATE */
+    orw_scores *scores;              /* of the rewards that were checked last */
     const char *redo;                /* --redo; NULL: not given */
     orw_dictionary *about;           /* provenance of everything that the program writes */
     char output[ORW_PATH];           /* DIR/name */
@@ -21,9 +22,9 @@ typedef struct orw_program {
     int last_stage;                  /* stages after it are not run */
     bool must_resume;                /* --resume */
     bool allow_change;               /* --allow-change */
+    bool keep_scores;                /* --keep-scores */
     bool extend;                     /* --extend */
     bool shared;               /* --shared: others may work in `output` at the same time, each on places of its own */
-    bool only_looks;           /* orw_is_dry_run(mode), for scores.c and rewards.c */
     bool incomplete;           /* a dry run has met a result that is not complete, and ends there */
     bool strict;               /* --strict: results by other code are refused */
     int by_other_code;         /* results met that are */
@@ -77,8 +78,9 @@ orw_status orw_program_validate_run(orw_program *program, const char *sub, const
  * is moved aside. Before any work. */
 orw_status orw_program_seek_interrupted(orw_program *program);
 /* To be called before any work: would the rewards of the configuration (orw_rewards_open) be refused? Where they are
- * asked for, rank 0 tries them. run.reward of what is written from now on. Collective. */
-orw_status orw_program_check_rewards(orw_program *program, const orw_reward_host *host);
+ * asked for, rank 0 tries them. run.reward of what is written from now on. The host gets the program's `scores`.
+ * `data` are those that a budget may search among; NULL: there can be no budget. Collective. */
+orw_status orw_program_check_rewards(orw_program *program, orw_reward_host *host, orw_images *data);
 /* A run: a name, and the program's configuration but for what the run overrides. Clear it afterwards. */
 typedef struct orw_variant {
     char name[192];           /* SETTING-alphaA-seedS: its folder in runs/ */

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "frame.h"
-#include "reward/reward_history.h"
+#include "reward/scores.h"
 #include "search/search.h"
 
 /* ---------------------------------------------------------------- stages ---------------------------------------- */
@@ -94,7 +94,7 @@ orw_status orw_program_place_of(orw_program *program, const char *sub, const cha
               ? sub
               : BASIS_NAME(program->common, program->config, sub, stages); /* runs/NAME has its label already */
     if (asprintf(&directory, "%s/%s", program->output, sub) >= 0) place->directory = directory;
-    place->identity = orw_reward_history_identity(config, stages, parents);
+    place->identity = orw_scores_identity(program->scores, config, stages, parents);
     if (place->directory && place->identity) return ORW_OK;
     orw_place_clear(place);
     return orw_error(ORW_ERR_SYSTEM, "no memory for the place of %s", sub);
@@ -149,8 +149,8 @@ orw_status orw_program_seek_interrupted(orw_program *program) {
 orw_status orw_program_validate(orw_program *program, orw_status (*runs)(void *context), void *context) {
     if (!orw_program_wants_rewards(program) || orw_is_dry_run(program->mode))
         return ORW_OK; /* others may make the runs */
-    orw_program_set_mode(program, ORW_MODE_VALIDATE);
+    program->mode = ORW_MODE_VALIDATE;
     orw_status status = runs(context);
-    orw_program_set_mode(program, ORW_MODE_RUN);
+    program->mode = ORW_MODE_RUN;
     return status;
 }

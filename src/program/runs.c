@@ -4,6 +4,7 @@
 #include "frame.h"
 #include "loop/ranks.h"
 #include "rewards.h"
+#include "search/search.h"
 
 /* `row`: the reference's evaluation, where it is this that is made; NULL: a run.
  */
@@ -66,6 +67,7 @@ orw_status orw_run_validate(orw_program *program, const orw_variant *variant, co
                            orw_config_int(config, "parallel.shards"), &plan));
     if (method.point == ORW_POINT_STEP) ORW_CALL(orw_sampler_from_config(config, &sampler));
     ORW_CALL(orw_method_fits(&method, &plan, prompts > 0 ? prompts : 1));
+    ORW_CALL(orw_search_check_budget(config, orw_scores_budget(program->scores)));
     ORW_CALL(orw_minibatch_fits(config, &method, &plan, prompts));
     return orw_program_validate_run(program, sub, stages, parents, config);
 }

@@ -35,5 +35,5 @@ orw_status orw_experiment_open_space(orw_experiment *self) {
     space.data = self->images.train;
     if (space.kind->metrics) self->observe = observe;
     if (space.kind->add_provenance) ORW_CALL(space.kind->add_provenance(&space, self->program->about));
-    return orw_space_prepare_rewards(&space, config);
+    return orw_space_describe_samples(&space, &self->host);
 }

@@ -1,13 +1,6 @@
 /* stage.c - how far a program is to go, whether it may go on, and what a later stage would refuse. */
 #include "frame.h"
 
-void orw_program_set_mode(orw_program *program, orw_mode mode) {
-    orw_context *context = orw_context_of(program->config);
-    program->mode = mode;
-    if (context) context->mode = mode;
-    program->only_looks = orw_is_dry_run(mode);
-}
-
 /* In their order, from 0; -1: it is none. NULL, like "all", lies behind the last. */
 static int stage_number(const char *stage) {
     return stage ? orw_choice_of("autoencoder|base|rewards|finetune|all", stage, strlen(stage)) : stage_number("all");

@@ -8,8 +8,8 @@
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/context.h"
 #include "base/local.h"
+#include "table/tabular.h"
 
 enum { MOST_FILES = 96, LONGEST_CAPTION = 1 << 16 };
 
@@ -110,17 +110,17 @@ orw_status orw_reward_captions(const orw_reward_host *host, const orw_scored *sa
     return ORW_OK;
 }
 
-orw_status orw_rewards_name_columns(int count, const char *const *names) {
+orw_status orw_reward_column_names(const orw_reward_host *host, char **names) {
     enum { MOST = 100000 }; /* Linux takes 128 KiB in one variable */
+    const int count = host->columns ? host->columns->count : 0;
     size_t bytes = 0;
-    for (int c = 0; c < count; c++) bytes += strlen(names[c]) + 1;
-    unsetenv("ORW_COLUMNS");
+    *names = NULL;
+    for (int c = 0; c < count; c++) bytes += strlen(host->columns->names[c]) + 1;
     if (bytes == 0 || bytes > MOST) return ORW_OK;
-    char *text = malloc(bytes), *end = text;
-    for (int c = 0; c < count && text; c++) end = stpcpy(stpcpy(end, c ? "\t" : ""), names[c]);
-    const bool set = text && setenv("ORW_COLUMNS", text, 1) == 0;
-    free(text);
-    return set ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for the names of %d columns", count);
+    char *end = *names = malloc(bytes);
+    if (!end) return orw_error(ORW_ERR_SYSTEM, "no memory for the names of %d columns", count);
+    for (int c = 0; c < count; c++) end = stpcpy(stpcpy(end, c ? "\t" : ""), host->columns->names[c]);
+    return ORW_OK;
 }
 
 int orw_piece_asked(const orw_config *config) {

@@ -24,6 +24,9 @@ void orw_reward_label_file(const char *path, char label[ORW_REWARD_NAME]);
 /* The captions of samples, each behind the other with its NUL, in *texts, which the caller frees. NULL: there are none.
  */
 orw_status orw_reward_captions(const orw_reward_host *host, const orw_scored *samples, char **texts);
+/* The value of $ORW_COLUMNS, which the caller frees: the names of the host's columns with tabs between. NULL without
+ * names, and for more than 100 kB of them, with which no program could be started. */
+orw_status orw_reward_column_names(const orw_reward_host *host, char **names);
 int orw_piece_asked(const orw_config *config);                    /* reward.piece; 0 without such a key */
 bool orw_on_nan_is(const orw_config *config, const char *choice); /* finetune.on_nan; false without such a key */
 const orw_reward_host *orw_plugin_host(const orw_reward *reward); /* of an open plugin: */

@@ -1,4 +1,4 @@
-/* parts.h - private: what a reward of the user's consists of (reward/reward_history.h). */
+/* parts.h - private: what a reward of the user's consists of (scores/README.md). */
 #ifndef ORW_REWARD_PARTS_H
 #define ORW_REWARD_PARTS_H
 
@@ -18,7 +18,7 @@ bool orw_part_has_role(const char *key, const char *role); /* or one that begins
 bool orw_part_is_written(const char *value);
 
 /* Opens the reward, which runs nothing, and sets its parts and the keys kind, argument, identity and label. */
-orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term, orw_dictionary *version);
+orw_status orw_parts_list(const orw_reward_host *host, const orw_reward_term *term, orw_dictionary *version);
 /* Appends the names of the parts that differ to text[ORW_FORMATTED], if it is not NULL. Returns whether there are any.
  */
 bool orw_parts_differ(const orw_dictionary *before, const orw_dictionary *now, char *text);

@@ -9,10 +9,11 @@
 #include <unistd.h>
 
 #include "base/home.h"
+#include "base/local.h"
 #include "orw/reward_plugin.h"
 #include "outside.h"
+#include "parallel/allocation.h"
 #include "parts.h"
-#include "surroundings.h"
 
 const orw_option orw_plugin_options[] = {{.key = NULL}}; /* no key of its own */
 
@@ -22,7 +23,6 @@ typedef struct plugin {
     void *library, *made; /* library NULL: not loaded yet; made: the plugin's state */
     const orw_plugin_reward *offers;
     orw_trace trace;
-    char *columns; /* of orw_reward_copy_columns */
 } plugin;
 
 /* The plugin whose code is running. It may call exit, which would end this program as if all were done. */
@@ -38,7 +38,6 @@ static orw_status open(orw_reward *self, const orw_reward_host *host, const char
     plugin *me = self->state = calloc(1, sizeof *me);
     if (!me) return orw_error(ORW_ERR_SYSTEM, "no memory for a plugin");
     me->host = host;
-    ORW_CALL(orw_reward_copy_columns(host, &me->columns));
     /* A name without a slash would be looked for among the system's libraries. */
     snprintf(me->path, sizeof me->path, "%s%s", strchr(argument, '/') ? "" : "./", orw_home_expand(argument));
     orw_reward_label_file(me->path, self->label);
@@ -81,12 +80,20 @@ static void keep_own_locale(void) {
     if (own) uselocale(own);
 }
 
+static orw_status export_columns(const orw_reward_host *host) {
+    ORW_LOCAL(orw_free) char *names = NULL;
+    ORW_CALL(orw_reward_column_names(host, &names));
+    if ((names ? setenv("ORW_COLUMNS", names, 1) : unsetenv("ORW_COLUMNS")) == 0) return ORW_OK;
+    return orw_error(ORW_ERR_SYSTEM, "no memory for the names of columns");
+}
+
 static orw_status load(plugin *me) {
     static bool watched;
     char name[ORW_PATH + 8];
     snprintf(name, sizeof name, "plugin:%s", me->path);
     ORW_CALL(check_whole(me->path));
     ORW_CALL(orw_trace_check(name, me->path, me->trace));
+    ORW_CALL(export_columns(me->host));
     keep_own_locale();
     if (!watched && atexit(tell_who_left) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to load it", name);
     watched = true;
@@ -116,7 +123,6 @@ static void close_plugin(orw_reward *self) {
         unload(me, ORW_OK);
         at_work = NULL;
     }
-    if (me) free(me->columns);
     free(me);
     self->state = NULL;
 }
@@ -141,7 +147,6 @@ static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored
     const size_t count = (size_t)samples->count;
     char *texts = NULL;
     (void)tape;
-    ORW_CALL(orw_reward_export_columns(me->columns));
     at_work = me->path;
     const orw_binding binding = orw_binding_loosen(); /* for the threads that it starts */
     orw_status status = me->library ? ORW_OK : load(me);

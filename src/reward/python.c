@@ -8,12 +8,12 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-#include "base/context.h"
 #include "base/home.h"
 #include "base/local.h"
 #include "imports.h"
 #include "parts.h"
-#include "reward_history.h"
+#include "scores.h"
+#include "table/tabular.h"
 #include "worker.h"
 
 const orw_option orw_python_options[] = {
@@ -157,8 +157,7 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
     const int listed = orw_dictionary_size(files) < MOST_LISTED ? orw_dictionary_size(files) : MOST_LISTED;
     ORW_CALL(orw_worker_open(self, host, argument));
     orw_worker *me = self->state;
-    const orw_context *context = orw_context_of(host->config);
-    const char *columns = context && context->columns ? context->columns : "{}";
+    const char *columns = host->columns ? host->columns->text : "{}";
     const size_t preamble_size = sizeof adapter + strlen(columns) + 1;
     arguments *own = me->own = calloc(1, sizeof *own + (size_t)listed * ORW_PATH + preamble_size);
     if (!own) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward");
@@ -178,8 +177,8 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
     const bool quiet = trial && prepare_trial(me);
     write_start(host->config, own);
     snprintf(own->flags, sizeof own->flags, "%s,%s,%s,%s", host->caption ? "captions" : "", trial ? "trial" : "",
-             quiet ? "quiet" : "", context && context->score_cache ? "budget" : "");
-    orw_reward_history_locate(host->config, self->name, argument, own->record, own->key);
+             quiet ? "quiet" : "", orw_scores_budget(host->scores) ? "budget" : "");
+    orw_scores_locate(host->scores, self->name, argument, own->record, own->key);
     append_time(own->key);
     char **word = me->words,
          *more[] = {"-c", own->start, (char *)file, own->function, own->flags, own->record, own->key};

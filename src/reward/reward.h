@@ -9,6 +9,13 @@
 
 /* ---------------------------------------------------------------- one reward ------------------------------------ */
 
+/* Samples to try a reward on before any training. */
+typedef struct orw_trial {
+    const float *samples; /* [count], at least two; borrowed. NULL: zeros */
+    int count;
+    bool must_score; /* a reward that scores none of them is refused */
+} orw_trial;
+
 /* What whoever opens rewards can give them. Borrowed, also by the rewards that are opened. */
 struct orw_reward_host {
     const orw_config *config;    /* with the rewards' keys */
@@ -25,6 +32,9 @@ struct orw_reward_host {
         *example; /* a condition like those of the samples to come, for a first try; needed where there are captions */
     void *context;
     const char *reads; /* rewards whose keys the host itself reads, asked for or not: "jpeg_size clip"; NULL: none */
+    struct orw_columns *columns; /* what the numbers of a sample are called, or their shape; NULL: they are an image */
+    orw_trial trial;
+    orw_scores *scores; /* of the results folder (scores.h); NULL: there is none */
 };
 
 enum { ORW_REWARD_ARGUMENT = 1024 }; /* characters, with their end */
@@ -76,18 +86,14 @@ extern const orw_option orw_rewards_options[]; /* "evaluate.rewards" */
  * one that the host has what it takes for; with `tries` also where a command or a plugin gives no number for a grey
  * image. Asks for no model. Not collective. */
 orw_status orw_rewards_check(const orw_reward_host *host, bool tries);
+/* ORW_ERR_INPUT if `reward` or evaluate.rewards names a reward or a file that does not exist. It needs no host. */
+orw_status orw_rewards_check_names(const orw_config *config);
 /* Reads the large models of rewards that were checked into memory once per node, where opening finds them; without this
  * each process reads its own. Collective. */
 orw_status orw_rewards_share(orw_comm *comm, const orw_reward_host *host);
 /* Rows of a table are samples of 1 x 1 x columns, in the user's units. ORW_ERR_INPUT where a sum, or with `list` a
  * list, names a reward of images. */
 orw_status orw_rewards_take_rows(const char *key, const char *text, bool list);
-/* This process tries rewards on rows[2, columns] in place of grey images, since zeros may be no valid row. Borrowed
- * until it is called with NULL. */
-void orw_rewards_try_on(const float *rows);
-/* Rewards that are opened from now on find these names of columns in $ORW_COLUMNS, with tabs between. It is unset with
- * `count` 0, and for more than 100 kB of names, with which no program could be started. */
-orw_status orw_rewards_name_columns(int count, const char *const *names);
 /* Does one of them need the host's model of this role? Of rewards that were checked. */
 bool orw_rewards_need(const orw_reward_host *host, const char *role);
 /* Is a part of `reward` scored in pieces, so that ranks without a shard have work? */

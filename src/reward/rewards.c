@@ -6,15 +6,13 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/context.h"
 #include "base/home.h"
 #include "base/local.h"
 #include "clip.h"
 #include "even_digit.h"
 #include "expression.h"
 #include "parts.h"
-#include "reward_history.h"
-#include "score_cache.h"
+#include "scores.h"
 #include "worker.h"
 
 const orw_option orw_rewards_options[] = {
@@ -227,22 +225,6 @@ bool orw_rewards_are_dealt(const orw_config *config) {
            is_asked_for("python", terms, count);
 }
 
-orw_status orw_rewards_create_cache(const char *folder, const orw_config *config, size_t size,
-                                    orw_score_cache **cache) {
-    const orw_context *context = orw_context_of(config);
-    orw_reward_term terms[2 * ORW_MOST_REWARDS] = {0};
-    const char *arguments[ORW_MOST_REWARDS];
-    int count;
-    ORW_CALL(orw_reward_cut("reward", orw_config_text(config, "reward"), false, terms, &count));
-    if (count > 1 && context && context->given.count)
-        return orw_error(ORW_ERR_INPUT, "data.scores: found a sum of %d rewards, expected the one that gave the scores",
-                         count);
-    ORW_CALL(
-        orw_reward_cut("evaluate.rewards", orw_config_text(config, "evaluate.rewards"), true, terms + count, &count));
-    for (int p = 0; p < ORW_MOST_REWARDS; p++) arguments[p] = terms[p].argument;
-    return orw_score_cache_create(folder, config, size, arguments, cache);
-}
-
 orw_status orw_rewards_share(orw_comm *comm, const orw_reward_host *host) {
     return asks_for(host, &orw_reward_clip) ? orw_clip_share(comm, host) : ORW_OK;
 }
@@ -276,7 +258,7 @@ static orw_status open_terms(const orw_reward_host *host, const orw_reward_term 
     for (int i = 0; i < count; i++) {
         orw_reward_part *part = &rewards->part[rewards->count];
         ORW_CALL(orw_reward_open(terms[i].name, terms[i].argument, host, &part->reward));
-        orw_reward_history_adopt(host->config, terms[i].argument, part->reward);
+        part->key = orw_scores_adopt(host->scores, terms[i].argument, part->reward);
         part->weight = terms[i].weight;
         rewards->count++;
         name_column(rewards, what);
@@ -288,7 +270,7 @@ static orw_status open_all(const orw_reward_host *host, const char *key, const c
                            orw_rewards *rewards) {
     orw_reward_term terms[ORW_MOST_REWARDS];
     int count;
-    *rewards = (orw_rewards){.owned = true};
+    *rewards = (orw_rewards){.owned = true, .scores = host->scores};
     ORW_CALL(check_terms(key, expression, false, host, terms, &count));
     orw_status status = open_terms(host, terms, count, "part", rewards);
     rewards->trained = rewards->count;

@@ -3,54 +3,31 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "base/local.h"
 #include "outside.h"
-#include "score_cache.h"
+#include "scores.h"
 
 enum { TRIED = 2 }; /* images at first: one number for all of them is not enough */
 
-static const float *rows_to_try; /* only for users' programs that call orw_rewards_try_on */
-
-void orw_rewards_try_on(const float *rows) {
-    rows_to_try = rows;
-}
-
-static orw_trial trial_of(const orw_reward_host *host) {
-    const orw_context *context = orw_context_of(host->config);
-    return context && context->trial.samples ? context->trial : (orw_trial){rows_to_try, TRIED, false};
-}
-
 bool orw_trial_uses_zeros(const orw_reward_host *host) {
-    return !trial_of(host).samples;
+    return !host->trial.samples;
 }
 
-/* A user's program has no sample space: reward.h lets it pass vectors as samples of 1 x 1. */
 bool orw_trial_may_fail(const orw_reward_host *host) {
     return host->height * host->width == 1 && orw_trial_uses_zeros(host);
-}
-
-/* On a budget, a trial's calls are kept and counted like any others. */
-static orw_status score_trial(const orw_reward *reward, const orw_reward_host *host, const char *argument,
-                              const orw_scored *samples, double *scores) {
-    orw_score_cache *cache = orw_score_cache_of(host->config);
-    if (!cache) return orw_reward_score(reward, NULL, samples, scores);
-    orw_score_list *tried = &orw_context_of(host->config)->tried;
-    if (tried->count < samples->first + samples->count) tried->count = (int)samples->first + samples->count;
-    return orw_score_cache_score(cache, orw_score_cache_key(cache, reward, argument), reward, NULL, samples, scores);
 }
 
 /* After the first samples have failed: further ones of D numbers, evenly spread, until one gets a score. */
 static orw_status find_scored_sample(const orw_reward *reward, const orw_reward_host *host, const char *argument,
                                      size_t D, const int *conditions) {
     enum { MOST = 64 };
-    const orw_trial trial = trial_of(host);
+    const orw_trial trial = host->trial;
     const int count = trial.count < MOST ? trial.count : MOST;
     for (int i = TRIED; i < count; i++) {
         const size_t index = (size_t)i * (size_t)trial.count / (size_t)count;
         double score = NAN;
-        ORW_CALL(
-            score_trial(reward, host, argument, &(orw_scored){1, i, trial.samples + index * D, conditions}, &score));
+        ORW_CALL(orw_scores_get_trial(host->scores, reward, argument,
+                                      &(orw_scored){1, i, trial.samples + index * D, conditions}, &score));
         if (isfinite(score)) return ORW_OK;
     }
     return orw_error(ORW_ERR_INPUT,
@@ -107,14 +84,14 @@ static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size
 
 /* A budget's samples are scored one by one, and `orw reward` measures what training refuses. */
 static bool is_trained_in_batches(const orw_reward *reward, const orw_reward_host *host) {
-    return host->config && orw_config_has(host->config, "finetune.batch") && !orw_score_cache_of(host->config) &&
+    return host->config && orw_config_has(host->config, "finetune.batch") && !orw_scores_budget(host->scores) &&
            orw_reward_piece(reward, host->config) != 1 &&
            (!orw_trial_may_fail(host) || strcmp(reward->name, "python") == 0);
 }
 
 orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, const char *argument) {
     orw_reward made = *kind;
-    const orw_trial trial = trial_of(host);
+    const orw_trial trial = host->trial;
     const size_t D = (size_t)host->height * (size_t)host->width * (size_t)host->channels;
     const size_t width = host->example ? (size_t)host->condition_width : 0;
     double score[TRIED] = {0};
@@ -130,11 +107,9 @@ orw_status orw_reward_try(const orw_reward *kind, const orw_reward_host *host, c
     if (status == ORW_OK && is_trained_in_batches(&made, host))
         status = try_in_batches(&made, trial, D, samples.conditions, score);
     else if (status == ORW_OK && tries)
-        status = score_trial(&made, host, argument, &samples, score);
+        status = orw_scores_get_trial(host->scores, &made, argument, &samples, score);
     if (status == ORW_OK && trial.must_score && !isfinite(score[0]) && !isfinite(score[1]))
         status = find_scored_sample(&made, host, argument, D, samples.conditions);
-    /* The cause may lie outside the reward's files, so the next trial must not find these failures. */
-    if (status != ORW_OK && orw_score_cache_of(host->config)) orw_score_cache_discard(orw_score_cache_of(host->config));
     made.close(&made);
     free(conditions);
     free(grey);

@@ -11,7 +11,6 @@
 
 #include "base/home.h"
 #include "base/local.h"
-#include "surroundings.h"
 
 enum { PROTOCOL = 1, HEADER = 40 };
 static const double to_start = 300; /* seconds, at least, that loading may take where it has a limit of its own */
@@ -94,7 +93,7 @@ orw_status orw_worker_open(orw_reward *self, const orw_reward_host *host, const 
     me->piece = orw_piece_asked(host->config);
     me->tolerant = orw_on_nan_is(host->config, "worst");
     snprintf(me->name, sizeof me->name, "%s:%s", self->name, argument);
-    ORW_CALL(orw_reward_copy_columns(host, &me->columns));
+    ORW_CALL(orw_reward_column_names(host, &me->columns));
     me->command = (orw_child_command){.name = me->name, .words = me->words, .columns = me->columns};
     return ORW_OK;
 }

@@ -20,7 +20,7 @@ typedef struct orw_worker {
     int watched;
     const char *file[ORW_WORKER_WORDS]; /* that must be as they were whenever it starts */
     orw_trace trace[ORW_WORKER_WORDS];
-    char *columns; /* of orw_reward_copy_columns */
+    char *columns; /* of orw_reward_column_names */
     orw_child_command command;
     orw_child *child; /* NULL: not started */
     bool late;        /* its last sample ran out of time */

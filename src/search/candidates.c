@@ -78,7 +78,7 @@ static orw_status add_mutants(candidates *self, const orw_archive *archive, cons
 
 static orw_status gather(candidates *self, const orw_search *search, int round, const float *draws) {
     const orw_columns *columns = search->setup.columns;
-    const orw_score_list *rows = &orw_context_of(search->setup.place->config)->rows;
+    const orw_score_list *rows = &search->budget->rows;
     const int drawn = search->settings.batch * search->settings.screen;
     const size_t most = (size_t)drawn * (1 + ORW_ROWS_PER_DRAW + ORW_MUTANTS_PER_DRAW), size = (size_t)columns->count;
     const size_t F = (size_t)orw_columns_feature_count(columns);

@@ -4,7 +4,6 @@
 #include <math.h>
 #include <stdlib.h>
 
-#include "base/context.h"
 #include "base/local.h"
 #include "gaussian_process.h"
 #include "state.h"
@@ -27,13 +26,13 @@ static orw_status screen(void *context, orw_tape *tape, int count) {
 }
 
 /* The Gaussian process, on noise, half way through the budget. One rank fits it while the others wait. */
-orw_status orw_search_add_cost(const orw_place *place, const orw_columns *columns) {
+orw_status orw_search_add_cost(const orw_place *place, const orw_budget *budget, const orw_columns *columns) {
     const orw_config *config = place->config;
-    const orw_context *context = orw_context_of(config);
     const orw_search_settings settings = orw_search_settings_of(config);
     const double draws = orw_search_draws(config);
-    const double candidates = draws * (1 + ORW_MUTANTS_PER_DRAW) + fmin(draws * ORW_ROWS_PER_DRAW, context->rows.count);
-    const int scored = (int)fmin(settings.calls / 2.0 + context->given.count, MOST_SCORED);
+    if (!budget) return ORW_OK; /* the run is refused */
+    const double candidates = draws * (1 + ORW_MUTANTS_PER_DRAW) + fmin(draws * ORW_ROWS_PER_DRAW, budget->rows.count);
+    const int scored = (int)fmin(settings.calls / 2.0 + budget->given.count, MOST_SCORED);
     const size_t D = (size_t)columns->varying, size = (size_t)columns->count;
     if (settings.screen <= 1) return ORW_OK;
     ORW_LOCAL(orw_free) float *x = calloc(TIMED * (D + size), sizeof *x);

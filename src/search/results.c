@@ -4,7 +4,6 @@
 #include <string.h>
 
 #include "base/local.h"
-#include "reward/score_cache.h"
 #include "state.h"
 
 /* A function that is minimised keeps its own sign. */
@@ -59,13 +58,12 @@ orw_status orw_search_save(orw_search *self) {
 static orw_status describe_failures(const orw_search *self, orw_dictionary *about) {
     const orw_archive *archive = &self->archive;
     const int scored = orw_archive_scored(archive);
-    orw_score_cache *cache = orw_score_cache_of(self->setup.place->config);
     double shortest = INFINITY;
     int late = 0;
-    if (scored < archive->count) ORW_CALL(orw_score_cache_load(cache));
+    if (scored < archive->count) ORW_CALL(orw_scores_reload(self->setup.rewards->scores));
     for (int rank = scored; rank < archive->count; rank++) {
         const double exceeded =
-            orw_score_cache_exceeded(cache, self->setup.rewards, orw_archive_design(archive, archive->order[rank]));
+            orw_scores_exceeded(self->setup.rewards, orw_archive_design(archive, archive->order[rank]));
         if (exceeded == 0 || exceeded < orw_search_timeout(self)) continue;
         shortest = fmin(shortest, exceeded);
         late++;

@@ -7,7 +7,6 @@
 #include <string.h>
 
 #include "base/local.h"
-#include "reward/score_cache.h"
 #include "state.h"
 
 enum { ROUND, REWARD, NUMBERS }; /* a record of the history */
@@ -20,14 +19,17 @@ static bool ignores_rewards(const orw_method *method) {
 orw_status orw_search_create(const orw_search_setup *setup, orw_checkpoint *checkpoint, orw_search **search) {
     static const orw_column columns[] = {{"value", "", "round, reward and numbers of each sample"}, ORW_COLUMNS_END};
     const orw_config *config = setup->place->config;
-    if (!orw_score_cache_of(config))
+    const orw_budget *budget = orw_scores_budget(setup->rewards->scores);
+    if (!budget)
         return orw_error(ORW_ERR_INPUT, "finetune.calls: found %d, expected 0 unless the whole experiment has a budget",
                          orw_budget_calls(config));
     orw_search *self = *search = malloc(sizeof *self);
     if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for a search");
-    *self = (orw_search){
-        .setup = *setup, .settings = orw_search_settings_of(config), .control = ignores_rewards(setup->method)};
-    ORW_CALL(orw_archive_open(config, setup->columns, &self->archive, &self->unpaid));
+    *self = (orw_search){.setup = *setup,
+                         .settings = orw_search_settings_of(config),
+                         .budget = budget,
+                         .control = ignores_rewards(setup->method)};
+    ORW_CALL(orw_archive_open(budget, setup->columns, &self->archive, &self->unpaid));
     ORW_CALL(orw_table_create("archive", columns, &self->history));
     return orw_checkpoint_add_table(checkpoint, self->history);
 }
@@ -86,26 +88,19 @@ static bool is_pending(const orw_search *self, const float *design) {
     return false;
 }
 
-static orw_status append_earlier_calls(orw_search *self) {
-    ORW_LOCAL(orw_archive_clear) orw_archive earlier = {.columns = self->setup.columns};
-    ORW_CALL(orw_read_earlier_calls(&self->setup, &earlier));
-    for (int i = 0; i < earlier.count; i++) {
-        const float *design = orw_archive_design(&earlier, i);
-        if (!orw_archive_has(&self->archive, design) && !is_pending(self, design))
-            ORW_CALL(append_pending(self, design));
-    }
-    return ORW_OK;
+static orw_status append_if_new(void *context, const float *design) {
+    orw_search *self = context;
+    return orw_archive_has(&self->archive, design) || is_pending(self, design) ? ORW_OK : append_pending(self, design);
 }
 
 /* late[end]: did the record's design run out of time under a shorter limit? */
 static orw_status find_late(const orw_search *self, int end, bool *late) {
-    const orw_score_cache *cache = orw_score_cache_of(self->setup.place->config);
     ORW_LOCAL(orw_free) float *design = calloc((size_t)self->setup.columns->count, sizeof *design);
     if (!design) return orw_error(ORW_ERR_SYSTEM, "no memory for a design");
     for (int i = 0; i < end; i++) {
         if (isfinite(record_at(self, i)[REWARD])) continue;
         read_design(self, i, design);
-        const double exceeded = orw_score_cache_exceeded(cache, self->setup.rewards, design);
+        const double exceeded = orw_scores_exceeded(self->setup.rewards, design);
         late[i] = exceeded > 0 && exceeded < orw_search_timeout(self);
     }
     return ORW_OK;
@@ -142,7 +137,7 @@ orw_status orw_search_restore(orw_search *self, int64_t rounds) {
     while (end < record_count(self) && record_at(self, end)[ROUND] <= (double)rounds) end++;
     ORW_CALL(retry_late(self, &end));
     ORW_CALL(archive_records(self, end));
-    return append_earlier_calls(self);
+    return orw_scores_migrate_calls(self->setup.rewards, self->setup.place, append_if_new, self);
 }
 
 /* ---------------------------------------------------------------- ask and tell ---------------------------------- */
@@ -153,7 +148,8 @@ static int calls_left(const orw_search *self) {
 
 static orw_status choose(const orw_search *self, int round, const float *draws, float *designs, int *count) {
     const int wanted = orw_round_size(&self->settings, orw_search_calls_made(self));
-    ORW_CALL(orw_spread_rows(self->setup.place->config, self->setup.columns, &self->archive, designs, count));
+    ORW_CALL(
+        orw_spread_rows(self->setup.place->config, self->budget, self->setup.columns, &self->archive, designs, count));
     return *count ? ORW_OK : orw_choose_designs(self, round, draws, wanted, designs, count);
 }
 

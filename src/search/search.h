@@ -5,7 +5,7 @@
 #define ORW_SEARCH_SEARCH_H
 
 #include "method/method.h"
-#include "reward/reward.h"
+#include "reward/scores.h"
 #include "store/place.h"
 #include "table/tabular.h"
 
@@ -15,13 +15,16 @@ int orw_budget_calls(const orw_config *config); /* finetune.calls; 0: there is n
 /* The calls that may go into trying the reward. ORW_ERR_INPUT if the budget is too small, or if the settings that all
  * runs share do not go with one. */
 orw_status orw_budget_trial_calls(const orw_config *config, int *calls);
-orw_status orw_search_check(const orw_config *config, const orw_method *method);    /* with or without a budget */
-int orw_search_planned_rounds(const orw_config *config);                            /* an estimate */
-int orw_search_draws(const orw_config *config);                                     /* of the policy, in a round */
-orw_status orw_search_add_cost(const orw_place *place, const orw_columns *columns); /* to its estimator */
+orw_status orw_search_check(const orw_config *config, const orw_method *method); /* with or without a budget */
+/* Has the run calls left after the trial? `budget` may be NULL. */
+orw_status orw_search_check_budget(const orw_config *config, const orw_budget *budget);
+int orw_search_planned_rounds(const orw_config *config); /* an estimate */
+int orw_search_draws(const orw_config *config);          /* of the policy, in a round */
+orw_status orw_search_add_cost(const orw_place *place, const orw_budget *budget,
+                               const orw_columns *columns); /* to its estimator */
 /* designs[*count], at most `most` of those that every search of the experiment begins with. */
-orw_status orw_search_first_designs(const orw_config *config, const orw_columns *columns, int most, float *designs,
-                                    int *count);
+orw_status orw_search_first_designs(const orw_config *config, const orw_budget *budget, const orw_columns *columns,
+                                    int most, float *designs, int *count);
 
 /* ---- a run's search */
 

@@ -3,7 +3,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/context.h"
 #include "state.h"
 
 extern const orw_option orw_finetune_options[]; /* src/fit/options.c */
@@ -86,6 +85,9 @@ orw_status orw_search_check(const orw_config *config, const orw_method *method) 
     if (number_of(config, "finetune.screen") * number_of(config, "finetune.batch") > MOST_CANDIDATES)
         return orw_error(ORW_ERR_INPUT, "finetune.screen: found %s, expected at most %d candidates in a round",
                          orw_config_raw(config, "finetune.screen"), MOST_CANDIDATES);
-    const orw_context *context = orw_context_of(config);
-    return check_size(config, context ? context->tried.count : 0);
+    return check_size(config, 0);
+}
+
+orw_status orw_search_check_budget(const orw_config *config, const orw_budget *budget) {
+    return budget && orw_budget_calls(config) ? check_size(config, budget->tried.count) : ORW_OK;
 }

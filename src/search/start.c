@@ -8,8 +8,8 @@
 #include "state.h"
 #include "table/columns.h"
 
-orw_status orw_archive_open(const orw_config *config, const orw_columns *columns, orw_archive *archive, int *unpaid) {
-    const orw_score_list *given = &orw_context_of(config)->given, *tried = &orw_context_of(config)->tried;
+orw_status orw_archive_open(const orw_budget *budget, const orw_columns *columns, orw_archive *archive, int *unpaid) {
+    const orw_score_list *given = &budget->given, *tried = &budget->tried;
     const size_t size = (size_t)columns->count;
     *archive = (orw_archive){.columns = columns, .from_table = given->count};
     *unpaid = given->count;
@@ -37,10 +37,10 @@ static double nearest_earlier(const float *points, int last, size_t F) {
 }
 
 /* Each is the farthest of a few random rows (Mitchell's best candidate). The farthest of all would be outliers. */
-orw_status orw_spread_rows(const orw_config *config, const orw_columns *columns, const orw_archive *archive,
-                           float *designs, int *count) {
+orw_status orw_spread_rows(const orw_config *config, const orw_budget *budget, const orw_columns *columns,
+                           const orw_archive *archive, float *designs, int *count) {
     enum { FEW = 4, MOST_TRIES = 256 };
-    const orw_score_list *rows = &orw_context_of(config)->rows;
+    const orw_score_list *rows = &budget->rows;
     const size_t size = (size_t)columns->count, F = (size_t)orw_columns_feature_count(columns);
     *count = 0;
     if (archive->count >= ORW_FIRST_DESIGNS) return ORW_OK;
@@ -66,15 +66,15 @@ orw_status orw_spread_rows(const orw_config *config, const orw_columns *columns,
     return ORW_OK;
 }
 
-orw_status orw_search_first_designs(const orw_config *config, const orw_columns *columns, int most, float *designs,
-                                    int *count) {
+orw_status orw_search_first_designs(const orw_config *config, const orw_budget *budget, const orw_columns *columns,
+                                    int most, float *designs, int *count) {
     const size_t size = (size_t)columns->count;
     ORW_LOCAL(orw_archive_clear) orw_archive archive = {0};
     ORW_LOCAL(orw_free) float *spread = calloc(ORW_FIRST_DESIGNS * size, sizeof *spread);
     int unpaid, added;
     if (!spread) return orw_error(ORW_ERR_SYSTEM, "no memory for the first designs");
-    ORW_CALL(orw_archive_open(config, columns, &archive, &unpaid));
-    ORW_CALL(orw_spread_rows(config, columns, &archive, spread, &added));
+    ORW_CALL(orw_archive_open(budget, columns, &archive, &unpaid));
+    ORW_CALL(orw_spread_rows(config, budget, columns, &archive, spread, &added));
     for (int i = 0; i < added; i++) ORW_CALL(orw_archive_add(&archive, spread + (size_t)i * size, NAN));
     *count = archive.count < most ? archive.count : most;
     for (int i = 0; i < *count; i++)

@@ -19,21 +19,17 @@ int orw_rounds_after(const orw_search_settings *settings, int calls);
 /* ---- start.c */
 
 /* An archive of the table's scored rows and the trial's designs. *unpaid of them have cost no call. */
-orw_status orw_archive_open(const orw_config *config, const orw_columns *columns, orw_archive *archive, int *unpaid);
+orw_status orw_archive_open(const orw_budget *budget, const orw_columns *columns, orw_archive *archive, int *unpaid);
 /* designs[*count], at most ORW_FIRST_DESIGNS: the rows of the table that complete the archive's first designs. */
-orw_status orw_spread_rows(const orw_config *config, const orw_columns *columns, const orw_archive *archive,
-                           float *designs, int *count);
-
-/* ---- earlier.c */
-
-/* Adds the designs that version 0.4.0 has scored for this run, some perhaps twice. */
-orw_status orw_read_earlier_calls(const orw_search_setup *setup, orw_archive *found);
+orw_status orw_spread_rows(const orw_config *config, const orw_budget *budget, const orw_columns *columns,
+                           const orw_archive *archive, float *designs, int *count);
 
 /* ---- search.c */
 
 struct orw_search {
     orw_search_setup setup;
     orw_search_settings settings;
+    const orw_budget *budget;
     bool control;        /* the method ignores rewards, so replay and screening must too */
     orw_archive archive; /* the table's scored rows, then the trial's designs, then the run's */
     int unpaid;          /* how many of them cost no call */

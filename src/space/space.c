@@ -1,10 +1,7 @@
 /* space.c - finds the sample space of a flow, of data, or of a data set's name. */
-#include <stdlib.h>
 #include <string.h>
 
-#include "base/local.h"
 #include "kinds.h"
-#include "reward/reward.h"
 
 #define ENTRY(name) &orw_space_##name,
 static const orw_space_kind *const kinds[] = {ORW_SPACES(ENTRY) NULL};
@@ -30,24 +27,9 @@ orw_status orw_space_check_source(const orw_config *config, const char *name) {
     return ORW_OK;
 }
 
-orw_status orw_space_prepare_rewards(const orw_space *space, const orw_config *config) {
-    ORW_LOCAL(orw_columns_destroy) orw_columns *of_array = NULL;
-    if (space->kind->arrays) ORW_CALL(orw_arrays_columns(space, &of_array));
-    const orw_columns *columns = space->kind->columns ? space->kind->columns(space) : of_array;
-    orw_context *context = orw_context_of(config);
-    orw_space_release_rewards(config);
-    if (context && space->kind->trial) context->trial = space->kind->trial(space);
-    if (!columns) return orw_rewards_name_columns(0, NULL);
-    if (context && !(context->columns = strdup(columns->text)))
-        return orw_error(ORW_ERR_SYSTEM, "no memory for %d columns", columns->count);
-    return orw_rewards_name_columns(columns->count, columns->names);
-}
-
-void orw_space_release_rewards(const orw_config *config) {
-    orw_context *context = orw_context_of(config);
-    if (!context) return;
-    if (context->columns) orw_rewards_name_columns(0, NULL); /* the next experiment may have none */
-    free(context->columns);
-    context->columns = NULL;
-    context->trial = (orw_trial){0};
+orw_status orw_space_describe_samples(const orw_space *space, orw_reward_host *host) {
+    const orw_columns *columns = space->kind->columns ? space->kind->columns(space) : NULL;
+    if (space->kind->trial) host->trial = space->kind->trial(space);
+    if (space->kind->arrays) return orw_arrays_columns(space, &host->columns);
+    return columns ? orw_columns_parse(columns->text, &host->columns) : ORW_OK;
 }

@@ -3,9 +3,9 @@
 #ifndef ORW_SPACE_SPACE_H
 #define ORW_SPACE_SPACE_H
 
-#include "base/context.h"
 #include "metric/metrics.h"
 #include "model/latent.h"
+#include "reward/reward.h"
 #include "store/store.h"
 
 typedef struct orw_space_kind orw_space_kind;
@@ -93,10 +93,8 @@ orw_space orw_space_resolve(orw_space space);
 const orw_space_kind *orw_space_kind_of_source(const char *name); /* of a value of data.set */
 /* ORW_ERR_INPUT where a key is set that belongs to another source than `name`. */
 orw_status orw_space_check_source(const orw_config *config, const char *name);
-/* Gives the rewards of this configuration the names of a sample's numbers, and samples to be tried on. The space's data
- * are borrowed until the release. */
-orw_status orw_space_prepare_rewards(const orw_space *space, const orw_config *config);
-void orw_space_release_rewards(const orw_config *config);
+/* Sets the host's `columns`, which the caller destroys, and its `trial`, which borrows the space's data. */
+orw_status orw_space_describe_samples(const orw_space *space, orw_reward_host *host);
 
 /* Which arrays of a sheet are plotted, and how. A `count` of 0 means all points, or `rows` of curves or
  * fields. The plot chooses `rows` and `columns` that are 0. */

@@ -3,7 +3,7 @@
 #ifndef ORW_TABLE_COLUMNS_H
 #define ORW_TABLE_COLUMNS_H
 
-#include "base/context.h"
+#include "data/data.h"
 #include "tabular.h"
 
 extern const orw_option orw_column_type_options[]; /* data.types, data.fix */

@@ -236,9 +236,8 @@ static orw_status split(const orw_config *config, orw_images *parts) {
 
 orw_status orw_tabular_load_trained(const orw_config *config, const orw_columns *known, const char *of,
                                     const orw_columns *trained, orw_dictionary *about, orw_images *parts) {
-    orw_context *context = orw_context_of(config);
     const char *name = orw_config_text(config, "data.set");
-    orw_score_list *scored = context ? &context->given : NULL;
+    orw_score_list *scored = &parts->scored;
     *parts = (orw_images){0};
     if (known) ORW_CALL(orw_types_check_settings(config, known, of));
     ORW_CALL(known ? open_as(name, config, known, NULL, &parts->train, scored)

@@ -4,7 +4,6 @@
 
 #include <string.h>
 
-#include "base/context.h"
 #include "base/textfile.h"
 #include "data/sets.h"
 #include "type.h"

@@ -2,7 +2,7 @@
 #ifndef ORW_REWARD_VERSIONS_H
 #define ORW_REWARD_VERSIONS_H
 
-#include "parts.h"
+#include "reward/parts.h"
 
 /* Beside what orw_parts_list sets, a version has these keys:
  *   reward         which one of the experiment it is: the reference's name and a position, "base 1"
@@ -32,10 +32,5 @@ const char *orw_spelling_of(const orw_config *config, const char *key);
 orw_status orw_version_complete(orw_dictionary *version, const orw_config *config, const char *columns);
 /* The key of a version's scores on a table with these columns. */
 uint64_t orw_version_key(const char *scores, const char *columns);
-
-/* versions_inferred.c: adds the versions that the finished evaluation in `folder`/runs/`reference` was made with, for
- * results that are older than the file. */
-orw_status orw_versions_infer(const char *folder, const char *reference, const orw_config *config,
-                              orw_versions *versions);
 
 #endif

@@ -1,17 +1,13 @@
-/* versions_inferred.c - results of release 0.4.0 have no rewards.txt. The base model's evaluation says how its rewards
+/* migrate_versions.c - results of release 0.4.0 have no rewards.txt. The base model's evaluation says how its rewards
  * were spelt, and has a digest of their files. If these still have that digest, their parts are those of today. */
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
 
-#include "base/context.h"
-#include "base/local.h"
 #include "base/textfile.h"
-#include "imports.h"
+#include "inside.h"
 #include "model/latent.h"
-#include "score_cache.h"
-#include "table/tabular.h"
-#include "versions.h"
+#include "reward/imports.h"
 
 /* "KEY=VALUE" into text[ORW_FORMATTED], with the value that a stored configuration has, or else `preset`. */
 static const char *assign_stored(char *text, const char *configuration, const char *key, const char *preset) {
@@ -45,7 +41,7 @@ static orw_status forget_files(orw_dictionary *version) {
     return ORW_OK;
 }
 
-static orw_status infer_version(const orw_config *stored, const orw_reward_term *term, const char *identity,
+static orw_status infer_version(const orw_reward_host *stored, const orw_reward_term *term, const char *identity,
                                 const char *columns, orw_dictionary *version) {
     if (orw_parts_list(stored, term, version) != ORW_OK) orw_dictionary_clear(version); /* its files may have moved */
     const char *today = orw_dictionary_get(version, "identity");
@@ -54,7 +50,7 @@ static orw_status infer_version(const orw_config *stored, const orw_reward_term 
     ORW_CALL(orw_dictionary_set(version, "argument", "%s", term->argument));
     ORW_CALL(orw_dictionary_set(version, "identity", "%s", identity));
     ORW_CALL(orw_dictionary_set(version, "use", "finished"));
-    return orw_version_complete(version, stored, columns);
+    return orw_version_complete(version, stored->config, columns);
 }
 
 /* The digest never covered modules. Their times are no proof of a change, since a copy has new ones. */
@@ -77,43 +73,43 @@ static orw_status warn_of_newer_modules(const orw_reward_term *term, const char 
 }
 
 /* `parents` is "reward = python DIGEST + brightness\nevaluate.rewards = ..", among other lines. */
-static orw_status infer_versions(const char *result, const char *reference, const orw_config *stored,
-                                 const char *parents, orw_versions *versions) {
+static orw_status infer_versions(orw_scores *self, const char *result, const orw_config *stored, const char *parents) {
+    const orw_reward_host host = {.config = stored, .scores = self};
     ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
     orw_reward_term terms[2 * ORW_MOST_REWARDS];
     int count, trained;
     if (orw_own_terms(stored, terms, &count, &trained) != ORW_OK || count == 0) return ORW_OK;
-    if (orw_score_cache_of(stored)) ORW_CALL(orw_model_load(result, &network, &values, NULL));
+    if (orw_scores_budget(self)) ORW_CALL(orw_model_load(result, &network, &values, NULL));
     const orw_columns *columns = network ? orw_network_columns(network) : NULL;
     for (int t = 0; t < count && (parents = strstr(parents, ORW_FORMAT(" %s ", terms[t].name))); t++) {
         ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *version = NULL;
         parents += strlen(terms[t].name) + 2;
         const char *identity = ORW_FORMAT("%.*s", (int)strcspn(parents, " \n"), parents);
         ORW_CALL(orw_dictionary_create(&version));
-        ORW_CALL(infer_version(stored, &terms[t], identity, columns ? columns->text : NULL, version));
-        ORW_CALL(orw_dictionary_set(version, "reward", "%s %d", reference, t + 1));
-        ORW_CALL(orw_versions_add(versions, version));
-        if (strcmp(terms[t].name, "python") == 0 && orw_mode_of(stored) == ORW_MODE_RUN)
+        ORW_CALL(infer_version(&host, &terms[t], identity, columns ? columns->text : NULL, version));
+        ORW_CALL(orw_dictionary_set(version, "reward", "%s %d", self->reference, t + 1));
+        ORW_CALL(orw_versions_add(&self->seen, version));
+        if (strcmp(terms[t].name, "python") == 0 && !self->read_only)
             ORW_CALL(warn_of_newer_modules(&terms[t], result));
     }
     return ORW_OK;
 }
 
 /* Damaged files are reported where the results are inspected. */
-orw_status orw_versions_infer(const char *folder, const char *reference, const orw_config *config,
-                              orw_versions *versions) {
-    const char *result = ORW_FORMAT("%s/runs/%s/policy.h5", folder, reference);
+orw_status orw_scores_migrate_versions(orw_scores *self) {
+    const char *result = ORW_FORMAT("%s/runs/%s/policy.h5", self->folder, self->reference);
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL, *run = NULL;
     ORW_LOCAL(orw_config_destroy) orw_config *stored = NULL;
     ORW_CALL(orw_dictionary_create(&about));
     ORW_CALL(orw_dictionary_create(&run));
     if (!orw_file_exists(result) || orw_run_file_provenance(result, about) != ORW_OK ||
-        orw_run_file_provenance(ORW_FORMAT("%s/runs/%s/run.h5", folder, reference), run) != ORW_OK)
+        orw_run_file_provenance(ORW_FORMAT("%s/runs/%s/run.h5", self->folder, self->reference), run) != ORW_OK)
         return ORW_OK;
     const char *configuration = orw_dictionary_get(run, "configuration");
     const char *parents = orw_dictionary_get(about, "run.from");
-    if (!configuration || !*configuration || !parents || derive_stored(config, configuration, &stored) != ORW_OK)
+    if (!configuration || !*configuration || !parents ||
+        derive_stored(self->host->config, configuration, &stored) != ORW_OK)
         return ORW_OK;
-    return infer_versions(result, reference, stored, parents, versions);
+    return infer_versions(self, result, stored, parents);
 }

@@ -3,9 +3,9 @@
 #include <string.h>
 
 #include "base/local.h"
-#include "outside.h"
-#include "parts.h"
-#include "score_cache.h"
+#include "reward/outside.h"
+#include "reward/parts.h"
+#include "reward/scores.h"
 
 /* To list a module that is a part already changes nothing. */
 static orw_status add_listed(orw_parts *parts, const orw_config *config) {
@@ -23,16 +23,16 @@ static orw_status add_listed(orw_parts *parts, const orw_config *config) {
 }
 
 /* Where scores are stored, they hold under any time limit. Elsewhere a limit that costs samples decides the result. */
-static orw_status add_time_limit(orw_parts *parts, const orw_config *config) {
-    if (orw_score_cache_of(config) || !orw_on_nan_is(config, "worst")) return ORW_OK;
+static orw_status add_time_limit(orw_parts *parts, const orw_reward_host *host) {
+    const orw_config *config = host->config;
+    if (orw_scores_budget(host->scores) || !orw_on_nan_is(config, "worst")) return ORW_OK;
     return orw_parts_add_text(parts, "reward.timeout", orw_config_raw(config, "reward.timeout"), "reward.timeout");
 }
 
-orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term, orw_dictionary *version) {
-    const orw_reward_host host = {.config = config};
+orw_status orw_parts_list(const orw_reward_host *host, const orw_reward_term *term, orw_dictionary *version) {
     ORW_LOCAL(orw_reward_destroy) orw_reward *reward = NULL;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
-    ORW_CALL(orw_reward_open(term->name, term->argument, &host, &reward));
+    ORW_CALL(orw_reward_open(term->name, term->argument, host, &reward));
     ORW_CALL(orw_dictionary_create(&files));
     ORW_CALL(orw_dictionary_set(version, "kind", "%s", term->name));
     ORW_CALL(orw_dictionary_set(version, "argument", "%s", term->argument));
@@ -43,9 +43,9 @@ orw_status orw_parts_list(const orw_config *config, const orw_reward_term *term,
         ORW_CALL(orw_plugin_parts(reward, &parts));
     } else {
         ORW_CALL((strcmp(term->name, "python") == 0 ? orw_python_parts : orw_command_parts)(reward, &parts));
-        ORW_CALL(add_time_limit(&parts, config));
+        ORW_CALL(add_time_limit(&parts, host));
     }
-    return add_listed(&parts, config);
+    return add_listed(&parts, host->config);
 }
 
 /* A path that begins with neither "/" nor "./" starts from the folder of the reward's file. */

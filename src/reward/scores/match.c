@@ -1,34 +1,7 @@
-/* history.c - matches the rewards of a configuration with the versions that its folder has seen. */
-#include "history.h"
-
-#include <inttypes.h>
-#include <stdlib.h>
+/* match.c - decides whether a reward of the user's is one that the folder has seen. */
 #include <string.h>
 
-#include "base/context.h"
-#include "base/local.h"
-
-orw_status orw_reward_history_create(const char *folder, const char *reference, orw_reward_history **history) {
-    orw_reward_history *self = *history = calloc(1, sizeof *self);
-    if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward's history");
-    snprintf(self->folder, sizeof self->folder, "%s", folder);
-    snprintf(self->reference, sizeof self->reference, "%s", reference);
-    orw_format(self->file, "%s/rewards.txt", folder);
-    const orw_status status = orw_dictionary_create(&self->outcome);
-    if (status != ORW_OK) orw_reward_history_destroy(history);
-    return status;
-}
-
-void orw_reward_history_destroy(orw_reward_history **history) {
-    orw_reward_history *self = *history;
-    if (!self) return;
-    orw_versions_clear(&self->seen);
-    orw_versions_clear(&self->found);
-    orw_versions_clear(&self->matched);
-    orw_dictionary_destroy(&self->outcome);
-    free(self);
-    *history = NULL;
-}
+#include "inside.h"
 
 /* ---------------------------------------------------------------- looking up ------------------------------------ */
 
@@ -60,7 +33,7 @@ static const orw_dictionary *latest_in_place(const orw_versions *versions, const
 }
 
 /* The latest one in the same position that is none of today's: the terms of a sum may have moved. */
-static const orw_dictionary *predecessor(const orw_reward_history *self, const orw_dictionary *now) {
+static const orw_dictionary *predecessor(const orw_scores *self, const orw_dictionary *now) {
     for (int i = self->seen.count - 1; i >= 0; i--) {
         const orw_dictionary *version = self->seen.all[i];
         if (agree(version, now, "reward") && use_of(version) >= ORW_REWARD_TRIED && !latest_like(&self->found, version))
@@ -80,7 +53,7 @@ static orw_status take_over(orw_dictionary *version, const orw_dictionary *from)
     return ORW_OK;
 }
 
-static orw_status keep_scores(orw_reward_history *self, orw_dictionary *version, const orw_dictionary *before) {
+static orw_status keep_scores(orw_scores *self, orw_dictionary *version, const orw_dictionary *before) {
     const char *earlier = orw_dictionary_get(before, "kept");
     char *kept = ORW_FORMAT("%s", earlier ? earlier : "");
     ORW_CALL(orw_parts_add_reads(before, version));
@@ -91,7 +64,7 @@ static orw_status keep_scores(orw_reward_history *self, orw_dictionary *version,
 }
 
 /* The identity that opening gives does not cover modules, so another version may have it already. */
-static orw_status make_distinct(const orw_reward_history *self, const orw_config *config, orw_dictionary *version) {
+static orw_status make_distinct(const orw_scores *self, const orw_config *config, orw_dictionary *version) {
     for (int i = 0; i < self->seen.count; i++) {
         const orw_dictionary *other = self->seen.all[i];
         if (!agree(other, version, "identity") || !agree(other, version, "argument") ||
@@ -105,13 +78,12 @@ static orw_status make_distinct(const orw_reward_history *self, const orw_config
             ORW_CALL(orw_sha256_bytes(line, strlen(line), digest));
         }
         ORW_CALL(orw_dictionary_set(version, "identity", "%.32s", digest));
-        return orw_version_complete(version, config, orw_context_of(config)->columns);
+        return orw_version_complete(version, config, orw_scores_columns(self));
     }
     return ORW_OK;
 }
 
-static orw_status match_version(orw_reward_history *self, const orw_config *config, bool keep,
-                                orw_dictionary *version) {
+static orw_status match_version(orw_scores *self, const orw_config *config, bool keep, orw_dictionary *version) {
     const orw_dictionary *same = latest_like(&self->seen, version), *before = predecessor(self, version);
     const bool settled = use_of(same) == ORW_REWARD_FINISHED || orw_dictionary_get(same, "kept");
     if (keep && before && !settled) return keep_scores(self, version, before);
@@ -121,12 +93,12 @@ static orw_status match_version(orw_reward_history *self, const orw_config *conf
     return same ? take_over(version, same) : make_distinct(self, config, version);
 }
 
-static orw_status find_version(orw_reward_history *self, const orw_config *config, int t) {
+static orw_status find_version(orw_scores *self, const orw_config *config, int t) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *version = NULL;
     ORW_CALL(orw_dictionary_create(&version));
     ORW_CALL(orw_dictionary_set(version, "reward", "%s %d", self->reference, t + 1));
-    ORW_CALL(orw_parts_list(config, &self->terms[t], version));
-    ORW_CALL(orw_version_complete(version, config, orw_context_of(config)->columns));
+    ORW_CALL(orw_parts_list(self->host, &self->terms[t], version));
+    ORW_CALL(orw_version_complete(version, config, orw_scores_columns(self)));
     return orw_versions_add(&self->found, version);
 }
 
@@ -143,7 +115,7 @@ static orw_status add_reads(const orw_versions *seen, orw_dictionary *found) {
 /* ---------------------------------------------------------------- the outcome ----------------------------------- */
 
 /* The key's value with the stored arguments of the terms from `first` to before `end`. */
-static orw_status respell(orw_reward_history *self, const orw_config *config, const char *key, int first, int end) {
+static orw_status respell(orw_scores *self, const orw_config *config, const char *key, int first, int end) {
     const char *rest = orw_spelling_of(config, key);
     char text[ORW_FORMATTED] = "";
     for (int t = first; t < end; t++) {
@@ -157,16 +129,13 @@ static orw_status respell(orw_reward_history *self, const orw_config *config, co
     return orw_dictionary_set(self->outcome, SPELLING(config, key), "%s%s", text, rest);
 }
 
-static orw_status add_outcome(orw_reward_history *self, const orw_config *config, int t) {
+static orw_status add_outcome(orw_scores *self, const orw_config *config, int t) {
     const orw_dictionary *version = self->matched.all[t];
     const char *kind = self->terms[t].name, *argument = self->terms[t].argument;
     ORW_CALL(orw_dictionary_set(self->outcome, FIELD("identity", kind, argument), "%s",
                                 orw_dictionary_get(version, "identity")));
     ORW_CALL(
         orw_dictionary_set(self->outcome, FIELD("label", kind, argument), "%s", orw_dictionary_get(version, "label")));
-    ORW_CALL(
-        orw_dictionary_set(self->outcome, FIELD("key", kind, argument), "%016" PRIx64,
-                           orw_version_key(orw_dictionary_get(version, "scores"), orw_context_of(config)->columns)));
     ORW_CALL(orw_dictionary_set(self->outcome, FIELD("scores", kind, argument), "%s",
                                 orw_dictionary_get(version, "scores")));
     for (int k = 2; k < SPELT_KEYS; k++) { /* all terms share these keys: the first one spells them */
@@ -174,14 +143,15 @@ static orw_status add_outcome(orw_reward_history *self, const orw_config *config
         if (stored && !orw_dictionary_get(self->outcome, key))
             ORW_CALL(orw_dictionary_set(self->outcome, key, "%s", stored));
     }
-    const char *kept = orw_dictionary_get(version, "kept"), *others = orw_reward_history_kept(self);
+    const char *kept = orw_dictionary_get(version, "kept"), *others = orw_dictionary_get(self->outcome, "kept");
     if (!kept) return ORW_OK;
     return orw_dictionary_set(self->outcome, "kept", "%s", others ? ORW_FORMAT("%s, %s", others, kept) : kept);
 }
 
-orw_status orw_reward_history_match(orw_reward_history *self, const orw_reward_host *host, bool keep) {
-    const orw_config *config = host->config;
+orw_status orw_scores_match(orw_scores *self, bool keep, const char **changed) {
+    const orw_config *config = self->host->config;
     int count, trained;
+    *changed = self->new_parts;
     ORW_CALL(orw_own_terms(config, self->terms, &count, &trained));
     if (count == 0) return ORW_OK;
     for (int t = 0; t < count; t++)
@@ -189,7 +159,7 @@ orw_status orw_reward_history_match(orw_reward_history *self, const orw_reward_h
     ORW_CALL(orw_versions_read(self->file, &self->seen));
     self->stored = self->seen.count;
     if (!latest_in_place(&self->seen, self->found.all[0], ORW_REWARD_OPENED))
-        ORW_CALL(orw_versions_infer(self->folder, self->reference, config, &self->seen));
+        ORW_CALL(orw_scores_migrate_versions(self));
     for (int t = 0; t < count; t++) ORW_CALL(add_reads(&self->seen, self->found.all[t]));
     for (int t = 0; t < count; t++) {
         ORW_CALL(orw_versions_add(&self->matched, self->found.all[t]));
@@ -201,19 +171,7 @@ orw_status orw_reward_history_match(orw_reward_history *self, const orw_reward_h
     return respell(self, config, "evaluate.rewards", trained, count);
 }
 
-orw_reward_changes orw_reward_history_changes(const orw_reward_history *history) {
-    return (orw_reward_changes){history->new_parts, history->restored_parts, history->kept_parts};
-}
-
-orw_dictionary *orw_reward_history_outcome(const orw_reward_history *history) {
-    return history->outcome;
-}
-
-const char *orw_reward_history_kept(const orw_reward_history *history) {
-    return orw_dictionary_get(history->outcome, "kept");
-}
-
-orw_status orw_reward_history_record(orw_reward_history *self, orw_reward_use use) {
+orw_status orw_scores_record(orw_scores *self, orw_reward_use use) {
     static const char *const uses[] = {"opened", "tried", "finished"};
     for (int t = 0; t < self->count; t++) {
         orw_dictionary *version = self->matched.all[t];
@@ -228,12 +186,12 @@ orw_status orw_reward_history_record(orw_reward_history *self, orw_reward_use us
     return ORW_OK;
 }
 
-orw_status orw_reward_history_verify(const orw_reward_history *self, const orw_config *config) {
+orw_status orw_scores_verify(const orw_scores *self) {
     char parts[ORW_FORMATTED] = "";
     for (int t = 0; t < self->count; t++) {
         ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *now = NULL;
         ORW_CALL(orw_dictionary_create(&now));
-        ORW_CALL(orw_parts_list(config, &self->terms[t], now));
+        ORW_CALL(orw_parts_list(self->host, &self->terms[t], now));
         orw_parts_differ(self->found.all[t], now, parts);
     }
     if (!*parts) return ORW_OK;
