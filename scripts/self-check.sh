@@ -18,7 +18,7 @@ holds() { # holds WHAT COMMAND...
 }
 
 tiny() { # tiny RANKS STAGE...: one run, so that all ranks work on it
-    "$orw" reproduce "${@:2}" --profile smoke --only finetune --set sweep.orw=0.3 --set sweep.seeds=1 --np "$1" --out "$scratch/$1" --quiet \
+    "$orw" reproduce "${@:2}" --profile smoke --only finetune --set run.orw.alpha=0.3 --np "$1" --out "$scratch/$1" --quiet \
         --set sprites.count=64 --set pretrain.updates=10 --set finetune.rounds=2 --set solver.steps=2
 }
 

@@ -86,13 +86,6 @@ cost() {
         }
         print "In the [profile](../../docs/running.md#profiles) `evidence`, " said (said ? " and " : "") last "." }' experiments/profiles.tsv
 }
-# The same costs in the columns that scripts written for 0.1.0 and 0.2.0 read.
-expected_times() {
-    printf '# Generated from experiments/profiles.tsv by scripts/dev/update-readme.sh.\n'
-    printf '# stage\tprofile\tseconds\tcores: what a stage takes from nothing on that many cores (0: does not scale with cores)\n'
-    printf '%s\tany\t%s\t%s\n' setup 30 0 build 80 1 data 1 0 figures 15 0 check 1000 1 verify 5 0 rerun 730 1 clean 1 0
-    awk -F '\t' '!/^#/ { n = split($3, costs, /[ =]/); for (i = 1; i < n; i += 2) print "run/" costs[i] "\t" $1 "\t" costs[i + 1] "\t1" }' experiments/profiles.tsv
-}
 # renew PAGE: by standard input.
 renew() {
     cat > "$scratch/page"
@@ -114,8 +107,6 @@ fill() {
 check=${1:-}
 page > "$scratch/keys"
 renew docs/keys.md < "$scratch/keys"
-expected_times > "$scratch/times"
-renew scripts/expected-times.tsv < "$scratch/times"
 fill docs/running.md profiles profiles
 for name in rewards texts; do fill docs/tune.md $name awk -v table=$name -f scripts/dev/tuning/ranges.awk scripts/dev/tuning/measured.tsv; done
 for file in experiments/*/README.md; do fill "$file" cost cost "$(basename "${file%/*}")"; done

@@ -29,7 +29,6 @@ found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --frob 2>&1)
 is $? 2 "an unknown argument is refused"
 mkdir -p tree/scripts/dev tree/docs
 cp -r "$ORW_ROOT/scripts/dev/update-readme.sh" "$ORW_ROOT/scripts/dev/tuning" tree/scripts/dev
-cp "$ORW_ROOT/scripts/expected-times.tsv" tree/scripts
 cp -r "$ORW_ROOT/experiments" "$ORW_ROOT/analysis" tree
 cp "$ORW_ROOT/docs/results.md" "$ORW_ROOT/docs/running.md" "$ORW_ROOT/docs/tune.md" tree/docs
 sed '$d' "$ORW_ROOT/docs/keys.md" > tree/docs/keys.md

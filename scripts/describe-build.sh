@@ -1,1 +1,0 @@
-make/describe-build.sh

@@ -1,1 +1,0 @@
-dev/oracles.sh

@@ -1,1 +1,0 @@
-dev/peer.py

@@ -1,1 +1,0 @@
-dev/peer_encoder.py

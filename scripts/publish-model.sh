@@ -1,1 +1,0 @@
-dev/publish-model.sh
