@@ -18,7 +18,7 @@ find_experiments() {
 listed_seconds() {
     local name costs
     seconds=''
-    while IFS=$'\t' read -r name _ costs _; do
+    while IFS=$'\t' read -r name costs _; do
         if [[ -z $own && $name == "$profile" && " $costs" =~ \ "$1"=([0-9]+) ]]; then seconds=${BASH_REMATCH[1]}; fi
     done < "$root/experiments/profiles.tsv"
 }

@@ -9,7 +9,7 @@ awk -F '\t' -v word="${1:-}" '
     !n++ { print "profile      core-hours  purpose" }
     {
         hours = 0
-        for (i = split($3, costs, /[ =]/); i > 0; i -= 2) hours += costs[i] / 3600
-        printf "%-12s " (hours < 10 ? "%10.1f" : "%10.0f") "  %s%s\n", $1, hours, $5, $4 == "" ? "" : " (downloads: " $4 ")"
+        for (i = split($2, costs, /[ =]/); i > 0; i -= 2) hours += costs[i] / 3600
+        printf "%-12s " (hours < 10 ? "%10.1f" : "%10.0f") "  %s%s\n", $1, hours, $4, $3 == "" ? "" : " (downloads: " $3 ")"
     }
 ' "$(dirname "$0")/../experiments/profiles.tsv"

@@ -39,7 +39,7 @@ small_run() {
     settings=()
     for setting in pretrain.batch=16 classifier_a.batch=16 classifier_b.batch=16 \
         finetune.batch=16 evaluate.count=16 checkpoint.updates=2 checkpoint.rounds=1 \
-        samples.every=2 sweep.orw=0.3 sweep.offline= "$@"; do
+        samples.every=2 run.orw.alpha=0.3 run.offline.by_request=true "$@"; do
         settings+=(--set "$setting")
     done
 }

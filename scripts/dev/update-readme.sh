@@ -70,14 +70,14 @@ profiles() {
     printf '| profile | core-hours | purpose | downloads |\n|---|---|---|---|\n'
     awk -F '\t' '!/^#/ && ++n <= 4 {
         hours = 0
-        for (i = split($3, costs, /[ =]/); i > 0; i -= 2) hours += costs[i] / 3600
-        gsub(/[^ ]+/, "`&`", $4)
-        printf "| `%s` | " (hours < 10 ? "%.1f" : "%.0f") " | %s | %s |\n", $1, hours < 1000 ? hours : 1000 * int(hours / 1000 + 0.5), $5, $4 }' experiments/profiles.tsv
+        for (i = split($2, costs, /[ =]/); i > 0; i -= 2) hours += costs[i] / 3600
+        gsub(/[^ ]+/, "`&`", $3)
+        printf "| `%s` | " (hours < 10 ? "%.1f" : "%.0f") " | %s | %s |\n", $1, hours < 1000 ? hours : 1000 * int(hours / 1000 + 0.5), $4, $3 }' experiments/profiles.tsv
 }
 # cost EXPERIMENT: a sentence on its cost in the profile `evidence`, and on that of its variants.
 cost() {
     awk -F '\t' -v name="$1" '$1 == "evidence" {
-        n = split($3, costs, /[ =]/)
+        n = split($2, costs, /[ =]/)
         for (i = 1; i < n; i += 2) {
             if (costs[i] !~ "^" name "(-|$)") continue
             hours = costs[i + 1] / 3600
