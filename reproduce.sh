@@ -2,7 +2,7 @@
 # reproduce.sh - from a fresh clone to the figures and the report. `./reproduce.sh --help` says what it does.
 #
 # One function per stage, in the order in which they run. A stage looks at what is there and does the rest, so that calling it
-# again costs seconds. scripts/needs.sh knows what must be installed, analysis/figures.sh draws. `orw reproduce` is this script
+# again costs seconds. scripts/needs.sh knows what must be installed, analysis/steps.pl draws. `orw reproduce` is this script
 # too, with programs that are built already (scripts/where.sh).
 set -euo pipefail
 export LC_ALL=C # decimal points, one order of names
@@ -27,8 +27,7 @@ root=${root%/*}
 . "$root/scripts/stage-clean.sh"
 
 me=reproduce.sh again=./reproduce.sh
-! through_orw || me="orw ${ORW_COMMAND:-reproduce}" again='orw reproduce'
-unset ORW_COMMAND
+! through_orw || me='orw reproduce' again='orw reproduce'
 stages=()
 profile=quick
 is_named=no # the profile, by --profile
@@ -92,7 +91,6 @@ Options
   --control        add each run's control, the same fine-tuning without a reward
   --out DIR        where results go (default results/PROFILE)
   --set KEY=VALUE  override a configuration key of every experiment that is run; may be repeated
-  --rules N        with figures: judge by this version of the rules (default 5; 4 for older profiles and what releases up to 0.2.0 made)
   --published      with figures: draw the published runs of the profile (default --out: results/PROFILE-published)
   --replaced       with clean: list and remove the results of other settings instead, which runs have moved aside to DIR.replaced-N
   -q, --quiet      no progress: stages, warnings, errors, where the results are
@@ -134,7 +132,7 @@ parse_arguments() {
             --quiet | -q) quiet=yes; options+=(--quiet); continue ;;
             --verbose | -v) options+=(--verbose); verbose=yes; continue ;;
             --*=*) value=${argument#*=}; argument=${argument%%=*} ;;
-            --profile | --np | --only | --out | --set | --run | --conf | --rules)
+            --profile | --np | --only | --out | --set | --run | --conf)
                 [ $# -gt 0 ] || die "$argument: found no value, expected one (see --help)"
                 value=$1
                 shift ;;
@@ -146,7 +144,6 @@ parse_arguments() {
         case $argument in
             --profile) profile=$value; is_named=yes ;;
             --np) np=$value ;;
-            --rules) [[ $value =~ ^[1-5]$ ]] || die "--rules: found '$value', expected 1 to 5"; export ORW_RULES=$value ;;
             --only) only=${value%/} ;;
             --out) out=$value ;;
             --set | --run) options+=("$argument" "$value") ;;
@@ -161,7 +158,6 @@ check_arguments() {
     if [ -n "$own" ]; then
         [ "$is_named" = no ] || die "--profile: found with --conf, expected one of the two"
         take_configuration "$own"
-        export ORW_EXPERIMENT=${own%/*}
         [ "$out" != "$PWD/results/" ] || out=results/$profile
     elif [ "$is_named" = no ]; then
         profile=$(profile_of_results)
@@ -198,20 +194,14 @@ is_profile() (
 
 # Where none is named: that of the results whose figures are asked for, else quick.
 profile_of_results() {
-    local times=$out/times.tsv found='' about
-    case $out in /*) ;; *) times=$called_from/$times ;; esac
-    if [ "${stages[*]}" = figures ]; then # jobs/submit.sh writes lines of its own: orw-PROFILE-EXPERIMENT-runs
-        found=$({ awk -F '\t' '!/^#/ && $2 ~ /^run/ { print $3 }' "$times"
-            cut -f 3 "$(dirname "$times")/jobs/submitted.tsv" | cut -d - -f 2; } 2> /dev/null | sort -u) || true
-        for about in "${times%/*}"/*/experiment.tsv; do # `orw run` notes no times
-            [ ! -f "$about" ] || found=${found:-own}
-        done
+    local folder=$out
+    [[ $folder == /* ]] || folder=$called_from/$folder
+    if [[ ${stages[*]} == figures && -n $out && -d $folder ]]; then
+        need_drawing_tools
+        "$root/analysis/steps.pl" profile --out "$folder"
+    else
+        printf quick
     fi
-    case $found in
-        '') printf quick ;;
-        *[!A-Za-z0-9_]*) die "$out: results of several profiles ($(paste -sd ' ' <<< "$found")), expected --profile with one of them" ;;
-        *) printf '%s' "$found" ;;
-    esac
 }
 
 by_hand=no

@@ -1,6 +1,6 @@
 # columns.gp - the distribution of each column of a table: a small plot per column, in it a histogram per setting, the base model's on top.
-# Set besides common.gp's: files (one per column: the bins' middles, and each setting's shares), names (of the columns), labels and colours or styles
-# (one per setting, without the base model). Optional: base_label.
+# Set besides common.gp's: files (one per column: the bins' middles, and each setting's shares), names (of the columns), labels and colours
+# (one per setting, without the base model), and base_label.
 ridges = words(labels) + 1
 across = words(files) < 4 ? words(files) : 4
 down = (words(files) + across - 1) / across
@@ -9,7 +9,7 @@ figure_high = 90 + down * plot_high
 load here."/common.gp"
 set label 2 at screen 0.015, screen 1 - 18.0 / figure_high
 set label 1 at screen 0.015, screen 13.0 / figure_high
-label_of(i) = i > 0 ? word(labels, i) : exists("base_label") ? base_label : "base model"
+label_of(i) = i > 0 ? word(labels, i) : base_label
 longest = 0
 do for [i = 0:ridges - 1] { longest = strlen(label_of(i)) > longest ? strlen(label_of(i)) : longest }
 left = (20 + 6.5 * (longest < 40 ? longest : 40)) / 820
@@ -45,7 +45,7 @@ do for [c = 1:words(files)] {
         set for [i = 0:ridges - 1] ytics add (label_of(i) ridges - i - 0.6)
     }
     plot for [i = 0:ridges - 1] word(files, c) using 1:(0):($1 - half):($1 + half):(ridges - 1 - i):(ridges - 1 - i + 0.9 * column(i + 2) / peak[i + 1]) \
-        with boxxyerror linecolor rgb (i == 0 ? "#444444" : exists("colours") ? word(colours, i) : colour(style(i)))
+        with boxxyerror linecolor rgb (i == 0 ? "#444444" : word(colours, i))
     unset label 1
     unset label 2
 }

@@ -120,12 +120,13 @@ sub profile {
     my ($profile) = @_;
     my @rows = verdicts_of($profile);
     print "\n## $profile\n\n";
+    return print "These runs decide no claim. `$profile/EXPERIMENT.tar.gz` holds their evaluations, configurations and commits.\n" unless @rows;
     head('claim', 'the paper', 'here', 'verdict', 'reward hacking', 'sample quality', 'model and budget');
     line(cell(join ' ', uniq @$_{qw(claim title)}), (map { cell($_) } @$_{qw(paper here)}), verdict($_) . ($_->{beside} eq '-' ? '' : cell("; $_->{beside}")),
         cell(hacking_words($_)), cell($_->{drift}), "`$_->{experiment}`: " . cell($_->{budget})) for @rows;
     my @missing = map { $_->{id} } not_run(@rows);
     print "\n", @missing ? 'Not run: ' . join(', ', @missing) . '. ' : '', "[claims.tsv]($profile/claims.tsv) has every check. ",
-        "`$profile/EXPERIMENT.tar.gz` holds the evaluations, configuration and commit of every run, and `$profile/samples` one seed of most settings. ",
+        "`$profile/EXPERIMENT.tar.gz` holds the evaluations, configuration and commit of every run", -d "$folder/$profile/samples" ? ", and `$profile/samples` one seed of most settings. " : '. ',
         "[times.tsv]($profile/times.tsv) has the wall-clock times.\n";
     return;
 }
@@ -136,7 +137,6 @@ sub page {
         "`./reproduce.sh figures --published --profile NAME` draws a profile's figures and report.\n";
     print "Each verdict here is that of a claim's best case. [The findings](../../docs/findings.md) answer at the paper's settings and at changed ones.\n" if -f "$folder/evidence/findings.tsv";
     profile($_) for grep { -f "$folder/$_/verdicts.tsv" } uniq 'evidence', names_in($folder);
-    print "\n## Older profiles\n\nShort runs, the control variate and other methods are on [a page of their own](older.md), judged by older rules.\n" if -f "$folder/older.md";
     return;
 }
 

@@ -1,34 +1,36 @@
 #!/usr/bin/env perl
-# report.pl [--exported] --out OUT --profile NAME [--published DIR|none] [--rules VERSION] - OUT/claims.tsv and OUT/report.html, with the figures
-# that figures.sh has drawn; by version 5 of the rules also OUT/verdicts.tsv.
-# VERSION (or ORW_RULES): by default the one that steps.pl finds for the folder.
-# Versions 1 to 4, and the published evidence in DIR that their report shows, are the affair of legacy/report.pl.
-# --exported: figures.sh has just exported the tables of all runs, so that is not repeated.
+# report.pl - `orw report`: all steps of the analysis. src/cli/scripts.c starts it.
 use strict;
 use warnings;
 use Cwd qw(abs_path);
-my $home;
-BEGIN { $home = abs_path(__FILE__) =~ s{/[^/]*\z}{}r; unshift @INC, "$home/lib" }
+BEGIN { unshift @INC, abs_path(__FILE__) =~ s{[^/]*\z}{lib}r }
 use Repro::Export qw(experiments_in);
-use Repro::Tool qw(tool_path);
-use Repro::Version qw(is_current names_current);
+use Repro::Steps qw(command read_options run_steps);
+use Repro::Tool qw(is_on_path);
 
-my $exported = ($ARGV[0] // '') eq '--exported' && shift;
-unshift @ARGV, '--rules', $ENV{ORW_RULES} if $ENV{ORW_RULES};
-my %asked = @ARGV % 2 ? () : @ARGV;
-my ($out, $profile, $rules) = map { $asked{"--$_"} // '' } qw(out profile rules);
-my @folder = ('--out', $out, '--profile', $profile);
-my $well_formed = -d $out && $profile ne '' && !grep { !/\A--(?:out|profile|published|rules)\z/ } keys %asked;
-if ($rules ne '' && $rules !~ /\A[1-5]\z/) {
-    print STDERR "report.pl: --rules: found version '" . ($rules =~ s/[^\x20-\x7e]/?/gr) . "' of the rules, expected 1 to 5\n";
-    exit 2;
-}
-if ($well_formed && ($rules eq '' ? eval { is_current($home, tool_path($home) // 'orw', $out, $profile) } : $rules == 5)) {
-    exec { "$home/steps.pl" } "$home/steps.pl", ($exported ? () : 'export'), 'report', @folder;
-}
-# The older rules need tables of their own.
-if ($well_formed && grep { names_current("$out/figures/data/$_") } experiments_in($out)) {
-    system({ "$home/legacy/figures.sh" } 'figures.sh', $out, $profile) == 0 or exit 2;
-}
-unlink "$out/verdicts.tsv", "$out/figures/findings.tsv" if $well_formed;
-exec { "$home/legacy/report.pl" } "$home/legacy/report.pl", @ARGV;
+my $USAGE = <<'END';
+usage: orw report [DIR] [OPTION...]
+
+Writes DIR/report.html, DIR/figures, DIR/verdicts.tsv and DIR/claims.tsv from
+the results in DIR (default results/PROFILE), and prints the verdicts.
+
+  --profile NAME   default: the one that the results were made with, else quick
+  --only NAME      draw the figures of one experiment alone
+  --out DIR        the same as DIR
+  --quiet          do not list the figures
+END
+
+# The status of all commands that were asked to stop and can be repeated.
+local @SIG{qw(TERM USR1)} = (sub { exit 75 }) x 2;
+
+command('orw report' => sub {
+    my %asked = read_options(qw(profile=s only=s out=s quiet|q help|h));
+    return print $USAGE if $asked{help};
+    my @folders = (@ARGV, $asked{out} // ());
+    die "two folders, $folders[0] and $folders[1]; expected one\n" if @folders > 1;
+    my $out = $folders[0] // 'results/' . ($asked{profile} // 'quick');
+    die "$out: no results there, expected those of a run\n" if $out eq '' || !experiments_in($out);
+    run_steps({ %asked, out => $out }, qw(export draw report summary));
+    print "gnuplot was not found, so the report has no curves; where it is installed, `orw report` adds them\n" unless is_on_path('gnuplot');
+    print 'report: ', abs_path($out), "/report.html\n";
+});

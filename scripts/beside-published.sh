@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # beside-published.sh PROFILE[/EXPERIMENT] OUT - puts the published runs of an experiment, or of all, into the results in OUT, as tables, so that they are drawn
 # and judged beside one's own: a new method beside orw, raft and the others without running those. Runs that OUT has stay as they are; published
-# runs of two profiles do not go together where they have one name. All are then judged by the published version of the rules.
+# runs of two profiles do not go together where they have one name.
 #
 #   scripts/beside-published.sh methods/target_image results/mine
 #   ./reproduce.sh figures --profile methods --out results/mine
@@ -60,7 +60,7 @@ for tables in "$scratch"/*; do
     [ "$1" = "$profile" ] || [ "$1" = "$profile/$experiment" ] || continue
     { mkdir -p "$2/$experiment" 2> /dev/null && [ -w "$2/$experiment" ]; } || die "$2: cannot be written to"
     [ ! -f "$tables/runs.tsv" ] || put_runs "$tables" "$2/$experiment"
-    # What belongs to no run: the version of the rules, tables of the base model and the judges, the theorems' tables.
-    rm -rf "$tables"/{runs,runs.tsv,skipped.txt} "$tables"/others/*-seed*.tsv "$2/$experiment/published"
+    # What belongs to no run: tables of the base model and the judges, the theorems' tables.
+    rm -rf "$tables"/{runs,runs.tsv,rules.txt,skipped.txt} "$tables"/others/*-seed*.tsv "$2/$experiment/published"
     cp -R "$tables" "$2/$experiment/published"
 done

@@ -1,16 +1,12 @@
 # published.sh - the archives of results/published: PROFILE/EXPERIMENT.tar.gz holds the folder EXPERIMENT with the tables of all its runs.
 # shellcheck shell=bash
 
-# unpack_tables PROFILE_FOLDER TO: a folder per experiment in TO. The first release published them unpacked, in figures/data.
+# unpack_tables PROFILE_FOLDER TO: a folder per experiment in TO.
 unpack_tables() {
     local archive
     mkdir -p "$2"
-    [ ! -d "$1/figures/data" ] || cp -R "$1/figures/data/." "$2"
     for archive in "$1"/*.tar.gz; do
         [ ! -f "$archive" ] || tar -xzm --no-same-owner -C "$2" -f - < "$archive" 2> /dev/null || die "$archive: cannot be unpacked, expected it as it was published"
-    done
-    for archive in "$2"/*/; do
-        [ ! -d "$archive" ] || [ -f "$archive/rules.txt" ] || echo 1 > "$archive/rules.txt"
     done
 }
 
@@ -21,11 +17,11 @@ pack_tables() {
     rm "$2.new"
 }
 
-# measured_tables FOLDER: what was measured, a file a line. analysis/figures.sh computes the other tables from these.
+# measured_tables FOLDER: what was measured, a file a line. The analysis computes the other tables from these.
 measured_tables() {
     local top='[^/]*\.tsv' # the theorems have no runs
     [ ! -f "$1/runs.tsv" ] || top='(runs|checks|figures)\.tsv'
-    find "$1" -type f ! -path "$1/*[!A-Za-z0-9_./+-]*" ! -name weights.tsv ! -name cost.tsv -printf '%P\n' |
+    find "$1" -type f ! -path "$1/*[!A-Za-z0-9_./+-]*" -printf '%P\n' |
         grep -Ex "$top|(skipped|rules)\.txt|(runs/[^/]*|others|base)/[^/]*\.tsv|[^/]*/evaluation\.tsv" || true
 }
 
@@ -42,17 +38,4 @@ rewards_by_block() {
                 for (i = first; i < first + size && i <= n; i++) if (reward[i] ~ /[0-9]/) { sum += reward[i]; count++ }
                 print round[first] "\t" round[i - 1] "\t" (count ? sprintf("%.4g", sum / count) : "nan")
             } }'
-}
-
-# write_pages PUBLISHED TO: its README.md, into the folder TO. Profiles of the rules 1 to 4 have that page to themselves, or beside newer ones older.md.
-write_pages() {
-    local folder
-    if ! compgen -G "$1/*/verdicts.tsv" > /dev/null; then
-        analysis/legacy/published.pl "$1" > "$2/README.md"
-        return
-    fi
-    for folder in "$1"/*/; do
-        [ -f "$folder/verdicts.tsv" ] || { analysis/legacy/published.pl "$1" > "$2/older.md"; break; }
-    done
-    analysis/published.pl "$1" > "$2/README.md"
 }

@@ -43,7 +43,7 @@ judge() {
     local mean deviation n
     read -r mean deviation n
     awk -v e="$1" -v what="$2" -v v="$3" -v runs="$4" -v m="$mean" -v s="$deviation" -v n="$n" \
-        -v t="$(perl -Ianalysis/legacy/perl -MOrw::Tables=t_value -e 'print t_value($ARGV[0] - 1)' "$n")" '
+        -v t="$(perl -Ianalysis/lib -MRepro::Statistics -e 'print Repro::Statistics::t_value($ARGV[0] - 1)' "$n")" '
         BEGIN { h = t * s * sqrt(1 / runs + 1 / n) + 1e-4 * (m < 0 ? -m : m)
             in_it = v >= m - h && v <= m + h
             printf "%s\t%s\t%.4g\tpublished %.4g, %s %.4g to %.4g\t%s\n", e, what, v, m, runs == 1 ? "single runs" : runs " seeds", m - h, m + h, in_it ? "inside" : "outside"

@@ -22,7 +22,7 @@ clean_replaced() {
     printf '%s results of other settings removed from %s\n' "$count" "$out"
 }
 
-# What analysis/figures.sh and the report have made, and nothing that others keep beside it.
+# What the analysis has made, and nothing that others keep beside it.
 clean_figures() {
     local name
     for name in "$root"/experiments/*/. "$out"/*/experiment.tsv; do
@@ -30,7 +30,7 @@ clean_figures() {
         [[ $name =~ ^[a-z][a-z0-9_-]*$ && $name != data ]] || continue
         rm -rf "$out/figures/$name" "$out/figures/data/$name"
     done
-    rm -f "$out/figures/stamp" "$out/figures/stamp.rules" "$out/report.html" "$out/claims.tsv" "$out/verdicts.tsv"
+    rm -f "$out/figures/stamp" "$out/figures/findings.tsv" "$out/report.html" "$out/claims.tsv" "$out/verdicts.tsv"
     if [ -d "$out/figures" ]; then find "$out/figures" -maxdepth 1 -type d -empty -delete; fi
 }
 

@@ -5,12 +5,10 @@
 figures_inputs() (
     cd "$root" || exit
     {
-        find -L "$out" -path "$out/figures" -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \
+        find -L "$out" \( -path "$out/figures" -o -path "$out/report.rules-*" \) -prune -o \( -name run.h5 -o -name final.h5 -o -name evaluation.h5 -o -name provenance.tsv \
             -o -name 'experiment*.tsv' -o -name page.md -o -name summary.txt \) -print
         find analysis -type f
-        [ -z "$own" ] || find -L "${own%/*}/" -maxdepth 1 -type f \( -name figures.sh -o -name '*.gp' -o -name README.md \)
-        find results/published -name claims.tsv 2> /dev/null || true
-    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$bin/orw"; printf '%s\n' "$profile ${ORW_RULES-}"; has_gnuplot || echo 'no curves'; } | sha256sum | cut -d ' ' -f 1
+    } | sort | xargs -d '\n' sha256sum | { cat; sha256sum < "$bin/orw"; printf '%s\n' "$profile"; has_gnuplot || echo 'no curves'; } | sha256sum | cut -d ' ' -f 1
 )
 
 has_gnuplot() { command -v gnuplot > /dev/null; }
@@ -35,26 +33,18 @@ stage_figures() {
     need_out
     local aside=$#
     begin figures 1
-    exec 4> "$out/.figures.lock"
-    if command -v flock > /dev/null && ! flock --nonblock 4; then
-        echo "figures: others draw in $out; waiting for them"
-        attend TERM flock 4 || go_on # without locks: at one's own risk
-    fi
     if are_drawn; then
         outcome="up to date"
-    elif [ -d "$out/figures" ] && [ "$(cat "$out/figures/stamp.rules" 2> /dev/null)" != "${ORW_RULES-}" ]; then
-        attend TERM draw # all were drawn for another report
     elif [ $# -gt 0 ]; then
         drawn="$drawn$1 "
-        attend TERM draw "$1/"
+        attend TERM draw "$1"
     elif are_drawn_now; then
-        attend TERM stamp
+        attend TERM stamp # the last of them has written the report
     elif [ -n "$only" ]; then # the other experiments' figures stay as they are
-        case $drawn in *" $only "*) ;; *) attend TERM draw "$only/" ;; esac
+        case $drawn in *" $only "*) ;; *) attend TERM draw "$only" ;; esac
     else
         attend TERM draw
     fi
-    exec 4>&-
     [ -z "$log" ] || omissions+=$(since_mark | grep -aE '^(warning: |figures: .*(not drawn: |without cairo))' || true)$'\n'
     finish
     aside=0
@@ -70,7 +60,7 @@ stage_figures() {
 
 say_verdicts() {
     [ -f "$out/verdicts.tsv" ] || return 0
-    say "$("$root/analysis/steps.pl" summary --out "$out" --profile "$profile")"
+    say "$(steps summary)"
 }
 
 are_drawn() {
@@ -89,27 +79,21 @@ are_drawn_now() {
     done
 }
 
-draw() { # draw [EXPERIMENT/]
-    local hidden='^$' # lines that are not shown
-    [ "$quiet" = no ] || hidden='^figures: drawn'
-    ORW=$bin/orw "$root/analysis/figures.sh" "$out" "$profile" "$@" | { grep -v "$hidden" || true; }
-    if [ -n "${ORW_RULES-}" ]; then echo "$ORW_RULES" > "$out/figures/stamp.rules"; else rm -f "$out/figures/stamp.rules"; fi
-    if [ $# -gt 0 ]; then report; else stamp; fi
+steps() { ORW=$bin/orw "$root/analysis/steps.pl" "$@" --out "$out" --profile "$profile"; }
+
+draw() { # draw [EXPERIMENT]
+    local given=(${1:+--only "$1"})
+    [ "$quiet" = no ] || given+=(--quiet)
+    steps export draw report ${given[@]+"${given[@]}"}
+    [ $# -gt 0 ] || stamp
 }
 
-report() {
-    local exported=()
-    if are_drawn_now; then exported=(--exported); fi
-    ORW=$bin/orw "$root/analysis/report.pl" "${exported[@]}" --out "$out" --profile "$profile"
-}
-
+# If another process draws meanwhile, the sums do not fit, and the next call draws again.
 stamp() {
-    report
     cd "$out" || exit
     {
         printf '%s\n' "$inputs"
-        shopt -s nullglob
-        find figures report.html claims.tsv verdicts.ts[v] -type f ! -path 'figures/stamp*' | sort | xargs -d '\n' sha256sum
-    } > figures/stamp.new
-    mv figures/stamp.new figures/stamp
+        find figures report.html claims.tsv verdicts.tsv -type f ! -path 'figures/stamp*' | sort | xargs -d '\n' sha256sum || true
+    } > "figures/stamp.$$" 2> /dev/null
+    mv "figures/stamp.$$" figures/stamp
 }

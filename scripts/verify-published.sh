@@ -3,7 +3,7 @@
 # was edited, a file that is missing or more than there should be, a verdict that its tables do not give: one line, status 2.
 set -euo pipefail
 export LC_ALL=C
-unset CDPATH ORW_RULES
+unset CDPATH
 called_from=$PWD
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/.."
 . scripts/published.sh
@@ -23,7 +23,6 @@ more=$(comm -23 <(printf '%s\n' "$found") <(printf '%s\n' "$listed") | head -n 1
 bad=$(cd "$published" && sha256sum --check --quiet SHA256SUMS 2> /dev/null | head -n 1) || true
 [ -z "$bad" ] || die "$name/${bad%%:*}: not as it was published (${bad#*: }), expected the sum in SHA256SUMS"
 
-page='' reworded=''
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
 for folder in "$published"/*/; do
@@ -31,36 +30,13 @@ for folder in "$published"/*/; do
     again=$scratch/$profile
     unpack_tables "$folder" "$again/figures/data"
     # Checks whose runs are not published are "not run" in claims.tsv, and need no warning.
-    { analysis/report.pl --out "$again" --profile "$profile" --published none 2>&1 >&3 | sed '/^warning: .*not judged: no complete run/d' >&2; } 3>&1
-    # The first release published fewer columns, and no lines of a second loss.
-    columns=$(head -n 1 "$folder/claims.tsv" | awk -F '\t' '{ print NF }')
-    if [ "$columns" = 15 ]; then
-        grep -Ev $'\t'"(the paper's loss|with the control variate): " "$again/claims.tsv" | cut -f 1-15
-    else
-        page=yes
-        cat "$again/claims.tsv"
-    fi > "$again/expected"
-    if ! cmp -s "$again/expected" "$folder/claims.tsv"; then
-        line=$( (diff "$folder/claims.tsv" "$again/expected" || true) | sed -n 's/^[<>] //p' | sed -n 1p | cut -f 1-3,5,9 | tr '\t' ' ')
-        die "$name/$profile/claims.tsv: '$line' is not what its tables give, expected what analysis/report.pl computes from them"
-    fi
-    # 0.3.0 published eleven columns, and had other words for the numbers that claims.tsv has just confirmed.
-    compared=1-
-    [ ! -f "$folder/verdicts.tsv" ] || [ "$(awk -F '\t' '{ print NF; exit }' "$folder/verdicts.tsv")" != 11 ] || compared=1,5,6,8,10,11 reworded=yes
-    [ ! -f "$again/verdicts.tsv" ] || cmp -s <(cut -f "$compared" "$again/verdicts.tsv") <(cut -f "$compared" "$folder/verdicts.tsv" 2> /dev/null) ||
-        die "$name/$profile/verdicts.tsv: not what its tables give, expected what analysis/report.pl computes from them"
-    [ ! -f "$folder/findings.tsv" ] || cmp -s "$again/figures/findings.tsv" "$folder/findings.tsv" ||
-        die "$name/$profile/findings.tsv: not what its tables give, expected what analysis/report.pl computes from them"
-    for table in "$folder"*-methods.tsv; do
-        [ -f "$table" ] || continue
-        data=$again/figures/data/$(basename "$table" -methods.tsv)
-        analysis/legacy/methods/compare.pl "$data" > /dev/null || true
-        cmp -s "$data/methods.tsv" "$table" || die "${table#"$PWD/"}: not what its runs' tables give, expected what analysis/legacy/methods/compare.pl computes from them"
+    analysis/steps.pl judge --out "$again" --profile "$profile" 2>&1 | sed '/^warning: .*not judged: no complete run/d' >&2
+    for table in claims.tsv verdicts.tsv figures/findings.tsv; do
+        cmp -s "$again/$table" "$folder/${table##*/}" && continue
+        line=$( (diff "$folder/${table##*/}" "$again/$table" 2>&1 || true) | sed -n 's/^[<>] //p' | sed -n 1p | cut -f 1-3,5,9 | tr '\t' ' ')
+        die "$name/$profile/${table##*/}: '$line' is not what its tables give, expected what analysis/steps.pl computes from them"
     done
-    awk -F '\t' -v p="$profile" '$2 == "the whole claim" && $9 !~ /^not (tested|run)$/ { printf "%s\t%s\t%s\t%s: as published\trules %s\n", p, $1, $10, $9, $17 }' "$again/claims.tsv"
+    awk -F '\t' -v p="$profile" '$2 == "the whole claim" && $9 != "not run" { printf "%s\t%s\t%s\t%s: as published\n", p, $1, $10, $9 }' "$again/claims.tsv"
 done
-[[ -n $page && -z $reworded ]] || exit 0 # the pages of 0.1.0 and 0.3.0 have other forms
-write_pages "$published" "$scratch"
-for page in "$scratch"/*.md; do
-    cmp -s "$page" "$published/${page##*/}" || die "$name/${page##*/}: not what the tables of claims give, expected what analysis/published.pl writes"
-done
+analysis/published.pl "$published" | cmp -s - "$published/README.md" ||
+    die "$name/README.md: not what the tables of claims give, expected what analysis/published.pl writes"

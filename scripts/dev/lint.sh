@@ -70,7 +70,7 @@ lint_tests() { lint_shell --shell=sh --exclude=SC2317 "$@"; }
 lint_perl() {
     local file said status=0
     for file; do
-        said=$(perl -Ianalysis/lib -Ianalysis/legacy -Ianalysis/legacy/perl -c "$file" 2>&1) || true
+        said=$(perl -Ianalysis/lib -c "$file" 2>&1) || true
         [ "$said" = "$file syntax OK" ] || { echo "$said"; status=1; }
     done
     return $status

@@ -1,14 +1,12 @@
 #!/usr/bin/env bash
-# publish-results.sh RESULTS_DIR [--profile NAME] [--tables] [--thin N] [--samples N] [--figure EXPERIMENT/NAME]... [--to DIR] - puts the evidence of
+# publish-results.sh RESULTS_DIR [--profile NAME] [--samples N] [--figure EXPERIMENT/NAME]... [--to DIR] - puts the evidence of
 # a folder of results (as ./reproduce.sh fills it) into results/published/PROFILE: the table of claims, times, and per experiment an archive with the
-# tables, rewards and provenance of every run, its table of methods, the final samples of one seed per setting, and the figures that a page links to.
+# tables, rewards and provenance of every run, the final samples of one seed per setting, and the figures that a page links to.
 # results/published stays within 300 files and 16 MB and changes by at most 3 MB (another DIR: 25 MB), or nothing is changed. An experiment that was
 # published before and is not among these results stays as it is; to withdraw it, remove its files first. One that is among them is replaced;
 # to add runs to the published ones, put those into RESULTS_DIR with scripts/beside-published.sh and draw the figures.
 #
 #   --profile NAME   whose results these are (default: the one that times.tsv names)
-#   --tables         the tables alone, no figures and no samples: numbers that others' runs are held against
-#   --thin N         of metrics and timing, which have a row per round, every Nth row and the last (default 1: all)
 #   --samples N      final samples of each setting (default 32)
 #   --figure E/NAME  this figure as well
 #   --to DIR         in place of results/published
@@ -22,7 +20,7 @@ called_from=$PWD
 cd "$(dirname "$(readlink -f "${BASH_SOURCE[0]}")")/../.."
 
 . scripts/published.sh
-results='' profile='' tables_alone='' thin=1 samples=32 shown=() to=$PWD/results/published
+results='' profile='' samples=32 shown=() to=$PWD/results/published
 die() {
     printf 'publish-results.sh: %s\n' "$*" >&2
     exit 2
@@ -31,19 +29,17 @@ say() { printf 'publish: %s\n' "$*"; }
 number() { case $2 in '' | *[!0-9]* | 0* | ???????*) die "$1: found '$2', expected a whole number from 1 up" ;; esac; }
 while [ $# -gt 0 ]; do
     case $1 in
-        --profile | --thin | --samples | --figure | --to)
+        --profile | --samples | --figure | --to)
             [ $# -gt 1 ] || die "$1: found no value, expected one"
-            case $1 in --profile) profile=$2 ;; --thin) thin=$2 ;; --samples) samples=$2 ;; --figure) shown+=("$2.png") ;; --to) to=$2 ;; esac
+            case $1 in --profile) profile=$2 ;; --samples) samples=$2 ;; --figure) shown+=("$2.png") ;; --to) to=$2 ;; esac
             shift 2 ;;
-        --tables) tables_alone=yes; shift ;;
-        -*) die "unknown option $1: expected --profile, --tables, --thin, --samples, --figure or --to" ;;
+        -*) die "unknown option $1: expected --profile, --samples, --figure or --to" ;;
         *) [ -z "$results" ] || die "found '$1' as well, expected one RESULTS_DIR"; results=$1; shift ;;
     esac
 done
-number --thin "$thin"
 number --samples "$samples"
 case $to in /*) ;; *) to=$called_from/$to ;; esac
-[ -n "$results" ] || die "found no RESULTS_DIR, expected the folder of a run (results/standard)"
+[ -n "$results" ] || die "found no RESULTS_DIR, expected the folder of a run (results/evidence)"
 results=$(cd "$called_from" && cd "$results" 2> /dev/null && pwd -P) || die "$results: no such folder, expected the results of a run"
 [ -f "$results/times.tsv" ] || die "$results: no times.tsv in it, expected the results of ./reproduce.sh"
 [ -n "$profile" ] || profile=$(awk -F '\t' 'NF > 2 && $2 != "stage" { print $3 }' "$results/times.tsv" | sort -u)
@@ -52,18 +48,12 @@ results=$(cd "$called_from" && cd "$results" 2> /dev/null && pwd -P) || die "$re
 orw=${BUILD:-build}/bin/orw
 case $orw in /*) ;; *) orw=$PWD/$orw ;; esac
 [ -x "$orw" ] || die "$orw: missing, expected it built (make build)"
-[ -f "$results/figures/stamp" ] && [ -f "$results/claims.tsv" ] || die "$results: no figures in it, expected them drawn (./reproduce.sh figures --profile $profile --out $(printf %q "$results"))"
+[ -d "$results/figures/data" ] && [ -f "$results/claims.tsv" ] || die "$results: no figures in it, expected them drawn (./reproduce.sh figures --profile $profile --out $(printf %q "$results"))"
 
 for figure in ${shown[@]+"${shown[@]}"}; do
     [ -f "$results/figures/$figure" ] || die "--figure: found '${figure%.png}', expected EXPERIMENT/NAME of a figure in $results/figures"
 done
 
-# A profile has figures and samples, or is tables alone, with all its experiments.
-if [ -d "$to/$profile" ]; then
-    was_alone=$(perl -Ianalysis/legacy/perl -MOrw::Compare=tables_alone -e 'print "yes" if tables_alone(@ARGV)' "$to" "$profile")
-    [ -z "$tables_alone" ] || [ -n "$was_alone" ] || die "$to/$profile: has figures and samples, expected tables alone for --tables; remove it first if they may go"
-    [ -n "$tables_alone" ] || [ -z "$was_alone" ] || die "$to/$profile: has tables alone, expected --tables; or remove it first"
-fi
 work=$to/.$profile.partial
 stage=$work/$profile tables=$work/figures/data
 rm -rf "$work"
@@ -71,8 +61,6 @@ trap 'rm -rf "$work"' EXIT
 mkdir -p "$stage"
 [ ! -d "$to/$profile" ] || cp -R "$to/$profile/." "$stage"
 unpack_tables "$stage" "$tables"
-rm -rf "$stage/figures/data"
-[ -z "$tables_alone" ] || echo "Numbers to hold one's own runs against; no evidence for a claim." > "$stage/tables-alone.txt"
 
 take_tables() { # take_tables EXPERIMENT
     local from=$results/figures/data/$1 at=$tables/$1 file gone=0
@@ -85,11 +73,6 @@ take_tables() { # take_tables EXPERIMENT
         tar -tzf "$to/$profile/$1.tar.gz" | { grep -E "^$1/(runs/)?base(-[^/]*)?/.*\.tsv$" || true; } | xargs -r tar -C "$tables" -xzf "$to/$profile/$1.tar.gz"
     fi
     measured_tables "$from" | (cd "$from" && xargs -r cp --parents -t "$at")
-    [ -f "$at/rules.txt" ] || perl -Ianalysis/legacy/perl -MOrw::Rules=NEWEST -le 'print(NEWEST)' > "$at/rules.txt"
-    for file in "$at"/runs/*/{metrics,timing}.tsv; do
-        [ "$thin" -eq 1 ] || [ ! -f "$file" ] || awk -v thin="$thin" '/^#/ || n++ % thin == 0 { print; last = 1; next } { keep = $0; last = 0 }
-            END { if (!last && n) print keep }' "$from/${file#"$at/"}" > "$file"
-    done
     [ ! -f "$at/runs.tsv" ] || awk -F '\t' -v e="$1" '!/^#/ && $5 != "yes" { print "publish: " e "/" $1 " is not complete: it does not count" }' "$at/runs.tsv"
     [ ! -s "$at/skipped.txt" ] || sed "s,^,publish: $1: ," "$at/skipped.txt"
 }
@@ -107,14 +90,10 @@ take_rewards() { # take_rewards EXPERIMENT
     done
 }
 
-# A run of each setting whose samples there are: that of the median reward, or by the rules 1 to 4 the first.
+# Of each setting whose samples there are, the run of the median reward.
 shown_runs() { # shown_runs EXPERIMENT
-    if [ "$(cat "$tables/$1/rules.txt")" -lt 5 ]; then
-        sort -t $'\t' -k2,2 -k3,3g -k4,4g "$tables/$1/runs.tsv" | awk -F '\t' '$5 == "yes" && !seen[$2 "|" $3]++ { print $1 }'
-    else
-        perl -Ianalysis/lib -MRepro::Runs=read_experiment -MRepro::Measure=shown_run -le 'my ($work, $name, $runs) = @ARGV;
-            print shown_run($_, $runs)->{name} for @{ read_experiment($work, $name)->{settings} }' "$work" "$1" "$results/$1/runs"
-    fi
+    perl -Ianalysis/lib -MRepro::Runs=read_experiment -MRepro::Measure=shown_run -le 'my ($work, $name, $runs) = @ARGV;
+        print shown_run($_, $runs)->{name} for @{ read_experiment($work, $name)->{settings} }' "$work" "$1" "$results/$1/runs"
 }
 
 # The same pixels in a fifth less, where there is a program for that.
@@ -127,7 +106,6 @@ take_samples() { # take_samples EXPERIMENT
     [ -f "$list" ] || return 0
     mkdir -p "$at"
     columns=$( (cat "$tables/$1"/runs/*/provenance.tsv 2> /dev/null || true) | awk -F '\t' '$1 == "prompts.count" && $2 > 1 { print $2; exit }')
-    [ -n "$columns" ] || columns=$(awk 'NR > FNR { exit } !/^#/ { n++ } END { print n }' "$tables/$1"/runs/*/prompts.tsv 2> /dev/null || true)
     for run in base $(cd "$tables/$1/runs" && compgen -G 'base-*' || true) $(shown_runs "$1"); do
         final=$results/$1/runs/$run/samples/final.h5
         reason=''
@@ -174,9 +152,9 @@ for folder in "$results"/figures/data/*/; do
     [[ $experiment =~ ^[a-z][a-z0-9_-]*$ ]] || { say "left out: a folder with a strange name, $(printf '%q' "$experiment")"; continue; }
     take_tables "$experiment"
     take_rewards "$experiment"
-    [ -n "$tables_alone" ] || { take_samples "$experiment"; take_figures "$experiment"; }
+    take_samples "$experiment"
+    take_figures "$experiment"
 done
-[ "$thin" -eq 1 ] || say "metrics and timing: every ${thin}th row and the last"
 
 printf '# when\tstage\tprofile\tranks\tseconds\toutcome\n' > "$stage/times.tsv"
 for folder in "$tables"/*/; do
@@ -191,13 +169,10 @@ for folder in "$tables"/*/; do
         [ -z "$took" ] || grep -vxFf "$work/times" <<< "$took" || true
     } >> "$stage/times.tsv"
     pack_tables "${folder%/}" "$stage/$experiment.tar.gz"
-    rm -f "$stage/$experiment-methods.tsv"
-    if [ "$(cat "$folder/rules.txt")" -lt 5 ] && analysis/legacy/methods/compare.pl "$folder" > /dev/null; then cp "$folder/methods.tsv" "$stage/$experiment-methods.tsv"; fi
 done
 
-analysis/report.pl --out "$work" --profile "$profile" --published none
-cp "$work/claims.tsv" "$stage"
-[ ! -f "$work/verdicts.tsv" ] || cp "$work/verdicts.tsv" "$work/figures/findings.tsv" "$stage"
+analysis/steps.pl judge --out "$work" --profile "$profile"
+cp "$work/claims.tsv" "$work/verdicts.tsv" "$work/figures/findings.tsv" "$stage"
 [ "$(cut -f 1-11 "$results/claims.tsv")" = "$(cut -f 1-11 "$stage/claims.tsv")" ] \
     || say "verdicts differ from $results/claims.tsv: the published ones are those of all tables that are published"
 find "$stage" -type d -empty -delete
@@ -208,7 +183,7 @@ changed=$(find "$stage" -type f -printf '%s %P\n' | while read -r bytes file; do
 at_most() { # at_most FOUND LIMIT WHAT
     [ "$1" -le "$2" ] || die "$to: $1 $3, expected at most $2; largest: $(cd "$stage" && find . -type f -printf '%s %h\n' |
         awk '{ s[$2] += $1 } END { for (d in s) printf "%d %s\n", s[d], d }' | sort -rn |
-        awk 'NR <= 3 { printf "%s%s %.1f MB", (NR > 1 ? ", " : ""), $2, $1 / 1e6 }') (--thin, --samples)"
+        awk 'NR <= 3 { printf "%s%s %.1f MB", (NR > 1 ? ", " : ""), $2, $1 / 1e6 }') (--samples)"
 }
 if [[ ${to%/} = */results/published ]]; then # every clone carries it, and its history
     at_most "$size" 16000000 bytes
@@ -219,6 +194,6 @@ at_most "$size" 25000000 bytes
 rm -rf "${to:?}/$profile"
 mv "$stage" "$to/$profile"
 rm -rf "$work"
-write_pages "$to" "$to"
+analysis/published.pl "$to" > "$to/README.md"
 (cd "$to" && find . -type f ! -name SHA256SUMS ! -name .SHA256SUMS.partial | sort | sed 's,^\./,,' | xargs -d '\n' sha256sum > .SHA256SUMS.partial && mv .SHA256SUMS.partial SHA256SUMS)
-say "$to/$profile: $(awk -F '\t' '$2 == "the whole claim" && $9 !~ /^not (tested|run)$/' "$to/$profile/claims.tsv" | grep -c .) claims judged, $changed bytes changed, $size in all"
+say "$to/$profile: $(awk -F '\t' '$2 == "the whole claim" && $9 != "not run"' "$to/$profile/claims.tsv" | grep -c .) claims judged, $changed bytes changed, $size in all"

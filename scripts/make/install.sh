@@ -46,7 +46,6 @@ shared_files() {
     find data data/models -maxdepth 1 -type f \( -path 'data/models/*' -o -name 'fetch*' -o -name README.md -o -name SHA256SUMS \)
     find experiments -type f ! -name '*.[ch]' ! -name '*.pyc'
     find scripts -maxdepth 1 -type f
-    find analysis -type l
     printf '%s\n' ./*.md CITATION.cff LICENSE pyproject.toml reproduce.sh | grep -v CONTRIBUTING
     [ -e "$share/orw/jobs/site.conf" ] || echo jobs/site.conf # a site's edits outlive an update
 }

@@ -24,7 +24,7 @@ int orw_cli_round(int argc, char **argv);
 int orw_cli_sample(int argc, char **argv);
 int orw_cli_score(int argc, char **argv);
 int orw_cli_experiment(int argc, char **argv);
-int orw_cli_script(int argc, char **argv); /* any command of scripts/commands.sh */
+int orw_cli_script(int argc, char **argv); /* report, and those of scripts/commands.sh */
 int orw_cli_tune(int argc, char **argv);
 int orw_cli_watch(int argc, char **argv);
 

@@ -7,12 +7,13 @@
 #include <string.h>
 
 #include "base/local.h"
+#include "base/textfile.h"
 #include "rows.h"
 #include "table.h"
 
 static const char usage[] =
     "usage: orw export FILE TABLE | --list FILE | --provenance FILE | --band COLUMN FILE... | --last FILE...\n"
-    "       orw export --batch\n"
+    "       orw export --cells FILE | --batch\n"
     "       orw export --images OUT FILE|NAME [--set KEY=VALUE]...\n"
     "       orw export --rows OUT FILE|table:FILE [--set KEY=VALUE]... [--decimal-comma]\n"
     "Tables of run files as text: columns separated by tabs, their names in a first line that starts with #.\n"
@@ -27,6 +28,7 @@ static const char usage[] =
     "    --smooth N        ... after a moving mean over the last N rows (default 1: none)\n"
     "  --last              the last row of each file, with run, method, alpha, tau and seed\n"
     "  --table NAME        of --band (default metrics) and --last (default evaluation)\n"
+    "  --cells FILE        a table as a spreadsheet has saved it: UTF-8, tabs, no quotes, each row on its line\n"
     "  --batch             many exports in one process: each line of standard input has the arguments of one,\n"
     "                      separated by tabs. Each answer ends with a line of a form feed and its exit status\n"
     "  --images OUT        images of a samples file or of a data set (orw grid --help has their names) as OUT:\n"
@@ -172,6 +174,22 @@ static orw_status print_provenance(const char *path) {
     return status;
 }
 
+/* Rows keep the numbers of their lines, for the messages of whoever reads them. */
+static orw_status print_cells(const char *path) {
+    ORW_LOCAL(orw_free) char *text = NULL;
+    ORW_CALL(orw_text_read(path, 256 << 20, &text));
+    orw_rows row;
+    int line = 1;
+    for (orw_rows_begin(&row, text); orw_rows_next(&row); line++) {
+        for (; line < row.line; line++) putchar('\n');
+        for (int c = 0; c < row.count; c++) {
+            for (const char *at = row.cells[c]; *at; at++) putchar((unsigned char)*at < ' ' ? ' ' : *at);
+            putchar(c + 1 < row.count ? '\t' : '\n');
+        }
+    }
+    return ORW_OK;
+}
+
 /* ---------------------------------------------------------------- last rows ------------------------------------- */
 
 /* The name of a folder, or of the one that a file lies in. */
@@ -293,7 +311,7 @@ static orw_status export_images(const char *from, const char *to, const orw_cli_
 /* ---------------------------------------------------------------- the command ----------------------------------- */
 
 typedef struct request {
-    bool list, last, provenance, decimal_comma;
+    bool list, cells, last, provenance, decimal_comma;
     const char *band, *against, *table, *images, *rows;
     orw_cli_texts settings;
     int smooth;
@@ -314,11 +332,12 @@ static void leave_out_replaced(orw_cli_operands *files) {
 
 static orw_status answer(void *context, const orw_cli_operands *operands) {
     const request *asked = context;
-    int ways = asked->list + asked->last + asked->provenance + (asked->band != NULL) + (asked->images != NULL) +
-               (asked->rows != NULL);
+    int ways = asked->list + asked->cells + asked->last + asked->provenance + (asked->band != NULL) +
+               (asked->images != NULL) + (asked->rows != NULL);
     if (ways > 1)
-        return orw_error(ORW_ERR_INPUT,
-                         "orw export: expected only one of --list, --provenance, --band, --last, --images, --rows");
+        return orw_error(
+            ORW_ERR_INPUT,
+            "orw export: expected only one of --list, --cells, --provenance, --band, --last, --images, --rows");
     if (asked->settings.count && !asked->images && !asked->rows)
         return orw_error(ORW_ERR_INPUT, "orw export: --set is for --images and --rows");
     if (asked->decimal_comma && !asked->rows)
@@ -335,12 +354,13 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
                             asked->against ? asked->against : "update", asked->smooth ? asked->smooth : 1, files->count,
                             files->words);
     if (asked->last) return print_last(asked->table ? asked->table : "evaluation", files->count, files->words);
-    int expected = asked->list || asked->provenance || asked->images || asked->rows ? 1 : 2;
+    int expected = ways ? 1 : 2;
     if (files->count != expected)
         return orw_error(ORW_ERR_INPUT, "orw export: %d arguments, expected %s", files->count,
                          expected == 1 ? "one FILE" : "FILE TABLE (--list FILE shows the tables)");
     if (asked->images) return export_images(files->words[0], asked->images, &asked->settings);
     if (asked->rows) return orw_cli_rows_export(files->words[0], asked->rows, &asked->settings, asked->decimal_comma);
+    if (asked->cells) return print_cells(files->words[0]);
     if (asked->list) return print_list(files->words[0]);
     if (asked->provenance) return print_provenance(files->words[0]);
     return print_table(files->words[0], files->words[1]);
@@ -349,6 +369,7 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
 static int export_once(int argc, char **argv) {
     request asked = {0};
     const orw_cli_option options[] = {{"--list", ORW_CLI_SWITCH, &asked.list, 0, 0},
+                                      {"--cells", ORW_CLI_SWITCH, &asked.cells, 0, 0},
                                       {"--last", ORW_CLI_SWITCH, &asked.last, 0, 0},
                                       {"--provenance", ORW_CLI_SWITCH, &asked.provenance, 0, 0},
                                       {"--band", ORW_CLI_TEXT, &asked.band, 0, 0},

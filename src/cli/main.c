@@ -32,7 +32,6 @@ static const command commands[] = {
     {EXPERIMENTS, "reproduce", orw_cli_script, "run the experiments of a profile, draw the figures, write the report"},
     {EXPERIMENTS, "submit", orw_cli_script, "submit a profile or a configuration as SLURM jobs"},
     {EXPERIMENTS, "watch", orw_cli_watch, "show the progress and curves of runs in a terminal"},
-    {EXPERIMENTS, "figures", orw_cli_script, "draw the figures of a folder of results"},
     {SAMPLES, "grid", orw_cli_grid, "make a contact sheet (PNG) of a samples file or a data set"},
     {SAMPLES, "score", orw_cli_score, "print the reward of each sample of a data set"},
     {SAMPLES, "judge", orw_cli_judge, "classify images and measure their variety with DINOv2"},

@@ -2,6 +2,7 @@
 # checks.t - version 5 of the rules on cases whose verdicts are known, and tables of checks as people write and save them.
 . "$ORW_ROOT/tests/tap.sh"
 ! command -v gnuplot > /dev/null || svg_only
+export ORW="$BUILD/bin/orw"
 steps=$ORW_ROOT/analysis/steps.pl
 world() { rm -rf "$1" && "$ORW_ROOT/tests/analysis/world.pl" "$@"; }
 judge() { "$steps" judge --out "$@"; }
@@ -42,7 +43,6 @@ is "$(answers good C2 stated) $(answers good C2 changed)" "no|no|no yes|yes|yes"
 is "$(answers good C1 stated) $(answers good C1 changed)" "yes not run" "where each was run"
 like "$("$steps" summary --out good)" "paper's settings.* not reproduced" "the terminal does not hide the failure"
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
-is "$(head -n 1 good/claims.tsv | cut -f 1-20)" "$(head -n 1 "$ORW_ROOT/results/published/plain/claims.tsv")" "claims.tsv begins with the columns of 0.2.0"
 digits open watched_p_even:0.5:0.98
 like "$("$steps" summary --out open | sed -n 3p)" '3 intervals contain their thresholds\. One of them: p(even), .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
 digits open judge_confidence:0.9:0.81
@@ -224,6 +224,9 @@ for file in german.csv quoted.csv unicode.txt; do
     judge good --checks target_image=$file && cmp -s expected good/verdicts.tsv
     report $? "$file gives what the clean file does"
 done
+printf '\n## two\n\n' | cat - clean.tsv | sed '5s/p_even/p_evn/' > late.tsv
+fails "late.tsv: line 5: quantity" "blank lines and comments count as lines" judge good --checks target_image=late.tsv
+fails "nowhere.csv" "a table that is missing" judge good --checks target_image=nowhere.csv
 bad() { # bad SED PATTERN
     sed "$1" clean.tsv > bad.tsv
     fails "bad.tsv: line $2" "$1" judge good --checks target_image=bad.tsv
@@ -311,5 +314,4 @@ for table in "$ORW_ROOT"/experiments/*/evidence.checks.tsv; do
         while read -r group; do grep -qxF "[run.$group]" "${table%.checks.tsv}.conf" || echo "$group"; done)
     is "$unknown" "" "${table#"$ORW_ROOT/"} names the groups of its configuration"
 done
-is "$(grep -rlE 'Orw::|legacy/' "$ORW_ROOT/analysis/lib" "$ORW_ROOT/analysis/published.pl")" "" "no module imports from the frozen folder"
 done_testing

@@ -47,7 +47,8 @@ is "$(titles)" "Figure 2|Figure 11(steering)|Figure 11(cats)" "runs of another m
 # Only Perl's own modules that Debian's perl-base has, and no gnuplot.
 mkdir few && ln -s "$(command -v perl)" few
 cat > few/Minimal.pm <<'END'
-unshift @INC, sub { die "$_[1] is not in perl-base\n" if $_[1] !~ m{\A(?:Repro/|Exporter|List/Util|Cwd|XSLoader|File/Spec|strict|warnings|constant|re\.)}; return };
+my $base = qr{\A(?:Repro/|Exporter|List/Util|Scalar/Util|Cwd|XSLoader|File/(?:Spec|Path|Basename)|Getopt/Long|Fcntl|Errno|Carp|Config|overload|strict|vars|warnings|constant|re\.)};
+unshift @INC, sub { die "$_[1] is not in perl-base\n" if $_[1] !~ $base; return };
 END
 rm -r out/figures/target_image out/figures/steering
 run env PATH="$PWD/few" PERL5OPT="-I$PWD/few -MMinimal" "$steps" draw report --out out

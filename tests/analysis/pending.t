@@ -33,12 +33,9 @@ digits_in() { perl -0777 -ne 'print join "x", map { int $_ / 28 } unpack "x16 N 
 is "$(digits_in seed2) $(digits_in seed3)" "6x6 2x2" "and as many samples as GRID asks for"
 
 "$ORW" run long.conf --out first > /dev/null 2>&1
-for folder in first pending; do "$ORW_ROOT/analysis/steps.pl" export judge --out $folder; done
+for folder in first pending; do "$ORW_ROOT/analysis/steps.pl" export judge --out $folder --profile long; done
 is "$(awk -F '\t' '$2 == "distance" { print $8 }' pending/claims.tsv)" 3 "the configuration's checks count all seeds"
 is "$(cat pending/claims.tsv)" "$(cat first/claims.tsv)" "and give what one machine gives"
-
-perl -I"$ORW_ROOT/analysis/lib" -MRepro::Version=is_current -e 'exit !is_current(@ARGV)' "$ORW_ROOT/analysis" "$ORW" pending evidence
-report $? "reproduce.sh judges them by the current rules"
 
 mkdir pending/long/runs/orw-alpha0-seed101
 go_on second pending

@@ -40,7 +40,7 @@ is "$(curves band.svg)" 2 "leaves the file as it was"
 fails "missing.h5" "a missing run" plot band missing.h5
 
 orw run "$ORW_ROOT/experiments/finetune/smoke.conf" --out live --set pretrain.updates=2 --set pretrain.warmup=0 --set finetune.rounds=1000000 \
-    --set evaluate.every=1 --set checkpoint.rounds=1 --set sweep.orw=0.3 --set sweep.seeds=1 > live.log 2>&1 &
+    --set evaluate.every=1 --set checkpoint.rounds=1 --set run.orw.alpha=0.3 > live.log 2>&1 &
 job=$! live=live/finetune/runs/orw-alpha0.3-seed1/run.h5
 while [ "$(orw export $live evaluation 2> /dev/null | wc -l)" -lt 3 ] && kill -0 $job 2> /dev/null; do sleep 0.3; done
 kill -STOP $job
@@ -55,7 +55,7 @@ kill -KILL $job
 wait $job 2> /dev/null
 for reward in brightness jpeg_size; do
     orw run "$ORW_ROOT/experiments/finetune/smoke.conf" --out $reward --set pretrain.updates=2 --set pretrain.warmup=0 --set finetune.rounds=1 \
-        --set sweep.orw=0.3 --set sweep.seeds=1,2 --set reward=$reward > live.log 2>&1
+        --set run.orw.alpha=0.3 --set run.seeds=1,2 --set reward=$reward > live.log 2>&1
 done
 unlike "$(plot band brightness/finetune/runs/orw-*/run.h5 2>&1)" differ "nor one over seeds"
 like "$(plot band brightness/finetune/runs/orw-*1/run.h5 jpeg_size/finetune/runs/orw-*1/run.h5 2>&1)" 'warning: .*differ' "but one over two rewards"

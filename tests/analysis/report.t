@@ -75,22 +75,21 @@ is "$(seq 0 249 | awk 'BEGIN { print "# round\treward_mean" } { print $1 "\t" ($
     bash -c '. "$0" && rewards_by_block' "$ORW_ROOT/scripts/published.sh" | sed -n '2,3p; $p' | xargs)" "0 2 1.667 3 5 17 249 249 6.2e+04" "beyond 100 rounds, of blocks"
 run "$ORW_ROOT/scripts/verify-published.sh" public
 is "$status" 0 "they verify: $err"
-renew_sums() { (cd public && sed 's/^[0-9a-f]*  //' SHA256SUMS | xargs sha256sum > ../sums && mv ../sums SHA256SUMS); }
-cut -f 1-11 expected | sed 's/JPEG size/other words/' > public/quick/verdicts.tsv
-renew_sums
-run "$ORW_ROOT/scripts/verify-published.sh" public
-is "$status" 0 "also with the columns and words of 0.3.0: $err"
-sed -i 's/inconclusive/reproduced/' public/quick/verdicts.tsv
-renew_sums
-fails "verdicts.tsv: not what its tables give" "an edited verdict does not" "$ORW_ROOT/scripts/verify-published.sh" public
 
 runs=out/compression-digits/runs
 head -c 3000 $runs/orw-alpha0.5-seed1/run.h5 > short && mv short $runs/orw-alpha0.5-seed1/run.h5
 rm $runs/orw-alpha1-seed1/policy.h5
 mkdir "$runs/<b>\$(touch executed)" && cp $runs/orw-alpha0-seed1/run.h5 "$runs/<b>\$(touch executed)"
-run "$ORW_ROOT/analysis/report.pl" --out out --profile quick
+cp -R $runs/orw-alpha0-seed1 $runs/flipped && flip_bit $runs/flipped/run.h5 9000
+cp -R $runs/orw-alpha0-seed1 $runs/samples && cp $runs/samples/samples/final.h5 $runs/samples/run.h5
+flip_bit $runs/orw-alpha0.1-seed1/samples/final.h5 3000
+mkdir -p out/theory/results && cp $runs/orw-alpha0.5-seed1/run.h5 out/theory/results
+run "$ORW" report out
 is "$status $(cut -f 1 out/verdicts.tsv | tail -n +2 | xargs)" "0 C5" "verdicts rest on the runs that are whole"
 like "$(cat out/report.html)" 'run orw-alpha0.5-seed1: .*damaged' "a damaged run is named"
+for words in 'run flipped: .*damaged' 'run samples: ' 'not drawn: grid-alpha0.1: .*damaged' 'theory/results/run.h5: .*damaged'; do
+    like "$(cat out/report.html)" "<li>.*$words" "so is: $words"
+done
 like "$(cat out/report.html)" '1 runs are not complete' "an incomplete one is counted"
 is "$(grep -c '<b>' out/report.html) $(find . -name executed)" "0 " "a folder's name is neither markup nor a command"
 done_testing

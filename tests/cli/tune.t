@@ -47,7 +47,7 @@ is "$status" 0 "and --minimise has lowered the reward"
 
 # From here on the report fails, which saves its time.
 mkdir broken
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 PATH=$PWD/broken:$PATH
 fails 'calls.*at least 588' "too few calls to continue" readme digits-latent "$small --minimise --calls 560"
 touch kill

@@ -9,7 +9,7 @@ awk 'BEGIN { print "run,resin,filler,solvent,\"heat, °C\",package"
 echo 'def reward(table): return 3 * table.resin + 2 * table.filler + table.solvent + 1000 * (table.package == "0402")' > sim.py
 # The report fails, which saves its time.
 mkdir broken
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 PATH=$PWD/broken:$PATH
 tune() { "$BUILD/bin/orw" tune t.csv sim.py --out out --calls 50 --jobs 1 --set pretrain.updates=20 --set model.mlp_width=16 "$@"; }
 types() { sed -n 's/^data.types = //p' out/tune.conf; }

@@ -25,7 +25,7 @@ is "$(keys "$target" digits-latent brightness)" "none none 0.32" "a folder from 
 is "$(keys "$target" digits-latent jpeg_size)" "20 0.05 0" "but not for another reward"
 
 mkdir broken # the report fails, which saves its time
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 PATH=$PWD/broken:$PATH run "$orw" tune digits-latent brightness --out tuned --jobs 1 --best-of 3 --set finetune.batch=128 \
     --set finetune.decay_rounds=12 --set finetune.updates_per_round=16 --set evaluate.count=256
 is "$status $(sed -n 's/^reward calls *//p' tap.out)" "0 at most 2440" "a run at rest leaves the rest of the default budget" || tap_show stdout "$out"

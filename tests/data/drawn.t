@@ -35,13 +35,8 @@ is "$status $(grep -c 'trained on' tap.err)" "0 0" "quick's models take it for C
 is "$(cut -f 2 final/captions.tsv | grep -c -e horse -e ship)" 4 "a base model with classes draws each in turn"
 if command -v gnuplot > /dev/null; then
     svg_only
-    export ORW="$orw"
-    "$ORW_ROOT/analysis/figures.sh" quick quick compression/reward_vs_update > figures.log 2>&1
-    "$ORW_ROOT/analysis/report.pl" --out quick --profile quick --published none > report.log 2>&1
+    ORW=$orw "$ORW_ROOT/analysis/steps.pl" export report --out quick > report.log 2>&1
     like "$(cat quick/report.html)" "samples of .*ddpm-cifar10" "the report says that these images are not real"
-    mkdir blind && ln -s /bin/true blind/gnuplot # only the table of claims is read
-    PATH=$PWD/blind:$PATH "$ORW_ROOT/analysis/report.pl" --out quick --profile quick --published none --rules 4 > report.log 2>&1
-    is "$(awk -F '\t' '$1 == "C3" && $3 == "base" && $2 ~ /^reward/ { print $4, ($5 + 0 < -1) }' quick/claims.tsv)" "- 1" "and does not set the paper's CIFAR-10 beside them"
 else
     skip "gnuplot is not installed"
 fi

@@ -3,7 +3,7 @@
 . "$ORW_ROOT/tests/sd3/sd3.sh"
 here=$ORW_ROOT/tests/diffusion
 mkdir broken tuned # the report fails, which saves its time
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 tune() {
     name=$1
     shift

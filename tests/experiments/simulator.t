@@ -80,7 +80,7 @@ run "$BUILD/bin/orw" run wings.conf --out equal --set reward=python:sim.py:feasi
 check "on a table, where all scores are equal, failing is still worse" equal "(s['reward'] == 1 - failed).all() and (failed == (s['rows'][:, 0] >= 20000)).all()"
 unlike "$err" constant "and the reward is not called constant"
 if command -v gnuplot > /dev/null; then
-    ORW=$BUILD/bin/orw "$ORW_ROOT/analysis/figures.sh" equal smoke finetune/unscored_vs_update > figures.log 2>&1
+    ORW=$BUILD/bin/orw "$ORW_ROOT/analysis/steps.pl" export draw --out equal --only finetune/unscored_vs_update > figures.log 2>&1
     exists equal/figures/finetune/unscored_vs_update.svg "the share without a score is drawn"
 else
     skip "gnuplot is not installed"

@@ -21,7 +21,7 @@ typedef struct evaluation {
 /* The model must follow its prompts: otherwise samples are as far apart within a prompt as across them. */
 static evaluation look_at_base(const char *embeddings) {
     evaluation read = {0};
-    if (system(ORW_FORMAT("\"$BUILD/bin/text_image\" \"$ORW_ROOT/experiments/text_image/plain.conf\" --quiet --out out "
+    if (system(ORW_FORMAT("\"$BUILD/bin/text_image\" \"$ORW_ROOT/experiments/text_image/quick.conf\" --quiet --out out "
                           "--stage rewards --set prompts.file=prompts.txt --set prompts.others=0 --set solver.steps=3 "
                           "--set evaluate.count=%d --set evaluate.embeddings=%s",
                           COUNT, embeddings)) == 0)

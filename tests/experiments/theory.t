@@ -154,9 +154,6 @@ done
 is "$("$BUILD/bin/orw" export wild1/theory/results/run.h5 tilts | awk -F '\t' '!/^#/ { n += $13 } END { print n }')" "$(grep -c 'lost: ' wild1.err)" "and counted in the table"
 cmp wild1.tsv wild2.tsv
 report $? "the same rows on two ranks"
-rest() { awk -v alpha=0.3 -v from=0.5 -v tau=3 -v normalise=mean "$@" -f "$ORW_ROOT/analysis/theory/rest.awk"; }
-like "$(rest)" "^0.957" "where the ideal loop rests: 0.957, as numpy has it on a grid of starting points"
-fails "rest.awk: expected" "a share that is none" rest -v from=1
 for table in points gaussians minimiser bound trade coupling tilts frontier; do
     like "$("$BUILD/bin/orw" export all/theory/results/run.h5 $table | grep -v '^#')" "[0-9]" "the figure's table $table has rows"
 done

@@ -46,7 +46,7 @@ fi
 cat ini.2 >> mine/my.conf
 commands sh.5
 like "$(cat line.log)" '^--run collapse/alpha0.3-seed2$' "a line for each run"
-left_out() { "$ORW_ROOT/analysis/legacy/runs.pl" orw results/mine/flat/runs 2>&1 > /dev/null | sed 's/.*: //' | uniq -c | tr -s ' '; }
+left_out() { ORW=$BUILD/bin/orw "$ORW_ROOT/analysis/steps.pl" export draw --out results/mine --only flat/none 2>&1 | sed 's/.*: //' | uniq -c | tr -s ' '; }
 is "$(left_out)" "" "runs of several groups stand in one figure"
 commands sh.6
 like "$(cat line.log)" '^no-reward ' "the controls are listed"
@@ -54,7 +54,7 @@ commands sh.7
 exists results/mine/flat/runs/orw-alpha0.3-seed1.replaced-1 "the shorter runs stay"
 like "$(left_out)" "^ 3 finetune.rounds$" "longer and shorter runs do not"
 orw run mine/my.conf --out results/mine --run collapse/alpha0-seed1 --set pretrain.updates=5 2> line.log
-like "$(left_out)" "^ 3 its base$" "nor do runs from an earlier base model"
+like "$(left_out)" "^ 6 made from other data, models or rewards" "nor do runs from an earlier base model"
 
 fails "experiment.name: found '../up'" "a name that is a path" orw run mine/my.conf --set experiment.name=../up
 fails "experiment.name: found 'figures'" "a name that is taken" orw run mine/my.conf --set experiment.name=figures

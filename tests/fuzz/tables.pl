@@ -1,18 +1,15 @@
 #!/usr/bin/env perl
-# tables.pl ROOT COUNT SEED - hands rubbish tables to all Perl that reads tables, in the working directory: the tables of a small sweep
-# and of the theory experiment, each time with a few bytes, words or lines changed. No table may make a reader die or never end;
-# every 20th time report.pl makes its page of them, which must hold no markup of theirs. Prints what broke, and with it the seed of that one.
+# tables.pl ROOT COUNT SEED [ONE] - hands rubbish tables to the analysis, in the working directory: those of a small sweep and of the theory
+# experiment, each time with a few bytes, words or lines changed. The report is written or refused in a line of the analysis's own, in time,
+# and holds no markup of theirs. Prints what broke, and the number with which to repeat that one.
 use strict;
 use warnings;
 use File::Path qw(make_path);
 
 my ($root, $count, $seed, $only) = @ARGV;
-for my $folder ("$root/analysis/legacy", "$root/analysis/legacy/perl") { unshift @INC, $folder }
-for my $module (qw(Orw::Tables Orw::Convergence Orw::Verdicts compression::claims steering::claims target_image::claims
-    text_image::claims theory::claims))
-{
-    eval "require $module; 1" or die $@;
-}
+unshift @INC, "$root/analysis/lib";
+require Repro::Judge;
+require Repro::Report;
 
 # Our own generator: the same rubbish with every perl.
 my $state;
@@ -21,30 +18,25 @@ sub one_of { return $_[ draw(scalar @_) ] }
 
 # ---------------------------------------------------------------- tables that are right
 
-my @columns = qw(round update samples_scored count reward_mean reward_sd judge_even judge_entropy judge_confidence pairwise_variance
-    distance sliced_w2 bytes frechet digit0 digit6 accuracy loss);
+my @columns = qw(round update samples_scored reward_mean watched_p_even judge_even judge_confidence pairwise_variance distance digit0 digit6);
 
-sub rows_of { # rows_of NUMBER: a table of evaluations or of rounds
-    my ($rows) = @_;
-    return join '', '# ' . join(' ', @columns) . "\n",
-        map { my $r = $_; join("\t", $r, 4 * $r, 64 * $r, 256, map { sprintf '%.3g', 0.4 + $r / 40 + $_ / 100 } 4 .. $#columns) . "\n" } 0 .. $rows - 1;
+sub evaluations {
+    return join '', '# ' . join("\t", @columns) . "\n",
+        map { my $r = $_; join("\t", $r, 4 * $r, 64 * $r, map { sprintf '%.3g', 0.4 + $r / 40 + $_ / 100 } 3 .. $#columns) . "\n" } 0 .. 2;
 }
 
 sub world {
-    my %files;
-    for my $sweep (qw(target_image compression steering text_image)) {
-        my $runs = "# name\tmethod\talpha\tseed\tcomplete\n";
-        for my $run (map { my $m = $_; map { my $a = $_; map { [ $m, $a, $_ ] } 1 .. 3 } (0, 0.8) } qw(orw offline)) {
-            my $name = "$run->[0]-alpha$run->[1]-seed$run->[2]";
-            $runs .= join("\t", $name, @$run, 'yes') . "\n";
-            $files{"$sweep/runs/$name/evaluation.tsv"} = rows_of(3);
-            $files{"$sweep/runs/$name/metrics.tsv"} = rows_of(9);
-            $files{"$sweep/runs/$name/timing.tsv"} = "# round\tupdate\tdraw\n0\t0\t1.5\n";
-            $files{"$sweep/runs/$name/provenance.tsv"} = "data.train\tmnist-train sha256 00\nconfiguration\t[a]\\nb = 1\n";
-        }
-        $files{"$sweep/runs.tsv"} = $runs;
-        $files{"$sweep/$_/evaluation.tsv"} = rows_of(2) for qw(base judge);
+    my %files = ('target_image/runs.tsv' => "# name\tmethod\talpha\tseed\tcomplete\n");
+    for my $run (map { my $setting = $_; map { [ @$setting, $_ ] } 1 .. 3 } [ orw => 0 ], [ orw => 0.8 ], [ offline => 0 ]) {
+        my ($method, $alpha, $number) = @$run;
+        my $name = "$method-alpha$alpha-seed$number";
+        $files{'target_image/runs.tsv'} .= join("\t", $name, @$run, 'yes') . "\n";
+        $files{"target_image/runs/$name/evaluation.tsv"} = evaluations();
+        $files{"target_image/runs/$name/provenance.tsv"} = "run.setting\t$method\nrun.method\t$method\nrun.alpha\t$alpha\nrun.seed\t$number\n"
+            . "data.train\tmnist-train sha256 00\nconfiguration\treward = even_digit\\n[weight]\\ntau = 10\n";
     }
+    $files{'target_image/checks.tsv'} = "claim\tquantity\tvalue\truns\tagainst\ttest\tbound\nC1\tp_even\tend\torw:0\t\tabove\t0.4\n"
+        . "Mine\treward_mean\tdifference\torw:0\toffline:0\tabove\t0\n";
     $files{'theory/verdicts.tsv'} = "# row\ttest\texpected\tmeasured\tstandard_error\tallowance\tholds\tseeds\n"
         . join '', map { "$_\t$_\t1\t1.1\t0.1\t0.2\t1\t3\n" } 1 .. 6;
     $files{'theory/provenance.tsv'} = "verdict.001\tT1: a check\ncommit\tabc\n";
@@ -88,39 +80,17 @@ sub put {
 
 # ---------------------------------------------------------------- who reads them
 
-sub read_all {
-    for my $path (@_) {
-        my $table = Orw::Tables::read_table($path);
-        Orw::Tables::read_pairs($path);
-        Orw::Tables::read_provenance($path);
-        for my $name ($table ? @{ $table->{names} } : ()) {
-            Orw::Tables::interval(Orw::Tables::column($table, $name));
-            Orw::Tables::at_x($table, 'update', $name, 3);
-        }
-        Orw::Convergence::convergence($table, 0.4) if $table;
-    }
-}
-
-sub judge_all {
-    my ($data) = @_;
-    target_image::claims::judge("$data/target_image", {});
-    compression::claims::judge("$data/compression", {});
-    steering::claims::judge("$data/steering", {});
-    text_image::claims::judge("$data/text_image", {});
-    theory::claims::judge("$data/theory");
-}
-
+# What is wrong, or ''. A refusal names a table; Perl's own errors name a line of code.
 sub report {
-    my $said = `"$^X" "$root/analysis/report.pl" --out . 2>&1`;
-    my $status = $? >> 8;
-    return "report.pl ends with status $status: $said" if $? & 127 || ($status != 0 && $status != 2);
-    return '' if $status == 2;
-    open my $page, '<:raw', 'report.html' or return "no report.html: $!";
-    local $/;
-    my $html = <$page>;
-    my $own = () = $html =~ m{<script>addEventListener\("beforeprint", [^<\n]*</script>\n</body>\n</html>\n\z}g; # the page's last line but two
-    my $all = () = $html =~ /<script/gi;
-    return $all > $own ? 'report.html holds markup that stood in a table' : '';
+    my $done = eval {
+        my $results = Repro::Judge::read_results("$root/analysis", '.', 'quick');
+        Repro::Judge::judge($results);
+        Repro::Judge::write_verdicts($results);
+        Repro::Report::write_report($results);
+        1;
+    };
+    return $@ =~ /\A\S+\.tsv: [^\n]*\n\z/ ? '' : $@ unless $done;
+    return Repro::Table::content_of('report.html') =~ /<script/i ? 'report.html holds markup that stood in a table' : '';
 }
 
 # ---------------------------------------------------------------- all of it
@@ -139,22 +109,16 @@ for my $i (defined $only ? $only : 0 .. $count - 1) {
     $state = ($seed * 7919 + $i * 104729 + 1) % 2147483648;
     draw(2) for 1 .. 4;
     my @changed = map { one_of(@{ $named{ one_of(@kinds) } }) } 0 .. draw(3);
-    push @changed, map { one_of(@{ $named{$_} }) } @kinds if $i % 20 == 0; # whose fields report.pl must not take for markup
+    push @changed, map { one_of(@{ $named{$_} }) } @kinds if $i % 20 == 0; # whose fields the report must not take for markup
     for my $name (@changed) {
         my $text = $right->{$name};
         $text = replace_field($text, '<script>') if $i % 20 == 0;
         $text = change($text) for $i % 20 ? 0 .. draw(4) : ();
         put("$data/$name", $text);
     }
-    my $why = eval {
-        alarm 20;
-        read_all(map { "$data/$_" } @changed);
-        judge_all($data);
-        my $said = $i % 20 == 0 ? report() : '';
-        alarm 0;
-        $said;
-    };
-    $why = $@ unless defined $why;
+    alarm 20;
+    my $why = report();
+    alarm 0;
     if ($why ne '') {
         print "table $i of seed $seed (@changed): $why\n";
         last if ++$broken >= 10;

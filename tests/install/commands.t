@@ -56,8 +56,8 @@ for tool in bash sh env awk grep sed dirname basename readlink realpath id sort 
 fails "^orw reproduce: mpirun: not found.*MPIRUN=" "no launcher" env PATH="$here/few" "$orw" reproduce
 rm few/perl
 fails "^orw reproduce: perl: not found.*orw reproduce run works without" "no perl" env PATH="$here/few" MPIRUN=sh "$orw" reproduce
-fails "^orw report: $here/none: no results there" "no results" "$orw" report none
-fails "two folders" "two folders" "$orw" figures one --out two
+fails "^orw report: none: no results there" "no results" "$orw" report none
+fails "two folders" "two folders" "$orw" report one --out two
 fails "inside the installation" "called in the installation" env -C "$share" "$orw" reproduce
 is "$(ls -d results none "$share/results/quick" 2> /dev/null)" "" "none of them has written anything"
 mv "$share/scripts" away
@@ -93,17 +93,8 @@ fails "no.key" "its faults are named before any work" "$orw" reproduce run --con
 svg_only
 mkdir alone
 cp -R results/try_1/bright alone
-# shellcheck disable=SC2016 # a line of a script
-echo 'draw_bands extra Extra reward reward_mean evaluation update update "" "" "${settings[@]}"' > mine/figures.sh
-ORW_EXPERIMENT=$PWD/mine "$share/analysis/figures.sh" alone try_1 bright/extra > extra.log
-touch alone/figures/bright/stale.svg
 run "$orw" report alone
-is "$status $(echo "$out" | grep -c 'draws them anew') $(find alone -name extra.svg -o -name stale.svg)" "0 1 alone/figures/bright/extra.svg" \
-    "orw report keeps one's own figures, and says so: $err"
-is "$(grep -o '<h1>.*</h1>' alone/report.html)" "<h1>Experiment report</h1>" "and names no profile of the suite"
-sed -i 's/^draw_bands extra Extra/draw_bands reward_vs_update Mine/' mine/figures.sh
-ORW_EXPERIMENT=$PWD/mine "$share/analysis/figures.sh" alone try_1 bright/reward_vs_update > extra.log
-like "$(cat alone/figures/bright/reward_vs_update.about)" Mine "one's own figure replaces the standard one of its name"
+is "$status $(grep -o '<h1>.*</h1>' alone/report.html)" "0 <h1>Experiment report</h1>" "orw report names no profile of the suite: $err"
 run "$orw" reproduce clean --conf mine/try-1.conf --out alone
 is "$status $(find alone -name bright)" "0 alone/bright" "clean removes them and leaves the runs"
 

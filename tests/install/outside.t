@@ -103,9 +103,9 @@ is "$(find "$orw" -not -perm -o+r | head -n 3)" "" "everybody may read what is i
 mkdir -p results/finetune/runs/toy
 cp result/run.h5 results/finetune/runs/toy
 if command -v gnuplot > /dev/null; then
-    run env -u ORW "$share/analysis/figures.sh" results smoke
+    run env -u ORW "$share/analysis/steps.pl" export draw --out results
     is "$status" 0 "the analysis runs where it is installed: $(tail -n 1 tap.err)"
-    like "$(cat results/figures/data/finetune/skipped.txt)" "expected run.setting" "with the tool that was installed beside it"
+    like "$out" "expected run.setting" "with the tool that was installed beside it"
 else
     skip "gnuplot is not installed"
     skip "gnuplot is not installed"

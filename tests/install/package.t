@@ -39,7 +39,7 @@ page="$place/my folder/results/smoke/report.html"
 grep -q '<svg' "$page" && grep -q 'data:image/png' "$page"
 report $? "the report lies where the user stands, and has curves and samples"
 run user orw report results/smoke
-like "$status $out" "figures: up to date" "orw report knows the folder's profile"
+is "$status $(tail -n 1 "${page%/*}/claims.tsv" | cut -f 11)" "0 smoke" "orw report knows the folder's profile"
 run user orw sample sprites drawn.h5 --count 1 --steps 2
 is "$status" 0 "a model is found by its name: $err"
 run env -C "$place/usr/share/orw/results/published" sha256sum --check --quiet SHA256SUMS

@@ -80,11 +80,11 @@ alike finetune orw-base.init._given.h5-evaluate.count16 base.init=given.h5 evalu
 
 run "$orw" run my.conf --out out --complete
 is "$status" 0 "all is complete"
-left_out() { "$ORW_ROOT/analysis/legacy/runs.pl" "$orw" out/finetune/runs 2>&1 > listed | sed 's/.*others: //' | sort | uniq -c | tr -s ' '; }
-is "$(left_out)|$(grep -c yes listed)" "|9" "all runs, and no base model, stand in one figure"
+left_out() { ORW=$orw "$ORW_ROOT/analysis/steps.pl" export draw --out out --only finetune/none 2>&1 | sed 's/.*others: //' | sort | uniq -c | tr -s ' '; }
+is "$(left_out)|$(grep -c yes out/figures/data/finetune/runs.tsv)" "|9" "all runs, and no base model, stand in one figure"
 if command -v gnuplot > /dev/null; then
     svg_only
-    ORW=$orw "$ORW_ROOT/analysis/figures.sh" out smoke finetune/reward_vs_distance > figures.log 2>&1
+    ORW=$orw "$ORW_ROOT/analysis/steps.pl" draw --out out --only finetune/reward_vs_distance > figures.log 2>&1
     like "$(cat out/figures/finetune/reward_vs_distance.svg)" "pretrain.updates = 3" "which tells them by their keys"
 else
     skip "gnuplot is not installed"
@@ -92,8 +92,6 @@ fi
 is "$(states my.conf --out out --run longer,files,given --set pretrain.updates=4)" "complete stale stale complete" "a run is stale where its basis has changed"
 cp out/finetune/base-pretrain.updates3/model.h5 given.h5
 is "$(states my.conf --out out --run longer,given)" "complete stale" "or a file that it names"
-"$orw" run my.conf --out out --run longer --set pretrain.seed=9 2> again.log
-is "$(left_out)" " 1 pretrain.seed" "a run whose own base model differs in more than its group's keys is left out"
 
 # ---- texts
 cp -R "$ORW_ROOT/tests/texts/fixtures/clip" .
@@ -112,17 +110,4 @@ prompts-lora.rank2 runs" "other models are shared, and a reader's reward needs n
 alike text_image orw-judge.updates3 judge.updates=3
 like "$(told out/text_image/runs/orw-brightness-alpha0-seed1 run.from)" "reward = brightness" "a reward that is no reader's is taken too"
 like "$("$orw" info out/text_image/runs/orw-lora-lora.rank2-alpha0-seed1/policy.h5)" "rank  *2$" "adapters have their group's rank"
-if command -v gnuplot > /dev/null; then
-    { small text_image && group plain && group fewer 'prompts.seed = 9' 'prompts.seen = 1' | sed 's/= orw/= control/'; } > prompts.conf
-    "$orw" run prompts.conf --out out --quiet
-    ORW=$orw "$ORW_ROOT/analysis/figures.sh" out smoke text_image/page-methods > figures.log 2>&1
-    caption() { grep '^caption' out/figures/text_image/grid-"$1".about; }
-    prompts() { for p in 0 1; do printf '%s; ' "$(told out/text_image/runs/"$1"-seed1 prompt.$p)"; done; }
-    own='control-prompts.seed9-prompts.seen1-alpha0'
-    is "$(caption $own | sed 's/.*Columns: //; s/seed 1.*//')" "$(prompts $own)" "a sheet names the prompts of its own run"
-    like "$(caption base)" "Columns: $(prompts orw-alpha0)" "that of the base model the common ones"
-    like "$(caption orw-alpha0)" "Columns as for the base model" "which are not said again"
-else
-    skip "gnuplot is not installed"
-fi
 done_testing

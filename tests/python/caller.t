@@ -5,7 +5,7 @@
 has_python orw || skip_all "the Python package is not installed: scripts/dev/python.sh does that"
 needs pgrep
 mkdir broken # the report fails, which saves its time
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 # The source, which may be newer than what is installed.
 export PATH="$PWD/broken:$PATH" ORW="$BUILD/bin/orw" PYTHONPATH="$ORW_ROOT/python" PYTHONDONTWRITEBYTECODE=1
 run python3 "$ORW_ROOT/tests/python/caller.py"

@@ -4,7 +4,7 @@
 . "$ORW_ROOT/tests/tap.sh"
 has_python orw cloudpickle PIL || skip_all "the Python package is not installed: scripts/dev/python.sh does that"
 mkdir broken # the report fails, which saves its time
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 # The source, which may be newer than what is installed.
 export PATH="$PWD/broken:$PATH" ORW="$BUILD/bin/orw" PYTHONPATH="$ORW_ROOT/python" PYTHONDONTWRITEBYTECODE=1
 no_mpi_daemon

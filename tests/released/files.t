@@ -6,7 +6,6 @@ no_mpi_daemon
 needs xz
 ! command -v gnuplot > /dev/null || svg_only
 orw=$BUILD/bin/orw
-export ORW="$orw" # for the figures
 one=finetune/runs/orw-alpha0.5-seed1
 digest() { "$orw" info "$1" | grep 'parameters@xxh64' | awk '{ print $2 }' | grep . || echo "no digest of $1"; }
 finetune() { run "$BUILD/bin/finetune" "$version/tiny.conf" "$@"; }
@@ -32,7 +31,7 @@ same_pixels() {
 # The reward notes its calls in a file, which begins with those that the release has made.
 check_tuned() {
     has_python numpy || { skip "no Python with NumPy: scripts/dev/python.sh makes one"; return; }
-    mkdir broken && ln -s /bin/false broken/bash # the report fails, which saves its time
+    mkdir broken && ln -s /bin/false broken/perl # the report fails, which saves its time
     tune() { run env PATH="$PWD/broken:$PATH" xargs -a "$version/tune.options" "$orw" tune "$@"; }
     paid=$(wc -l < calls) policy=$(digest tuned/policy.h5) base=$(digest tuned/tune/base/model.h5)
     tune --calls 50
@@ -103,7 +102,7 @@ for version in "$ORW_ROOT"/tests/released/[0-9]*; do
     "$orw" sample whole/$one/policy.h5 drawn.h5 --count 4 --steps 2 > log 2>&1 && "$orw" grid drawn.h5 drawn.png --count 4 >> log
     report $? "the model draws"
     if command -v gnuplot > /dev/null; then
-        "$ORW_ROOT/analysis/figures.sh" "$PWD/whole" smoke > log 2>&1 && "$ORW_ROOT/analysis/report.pl" --out "$PWD/whole" --profile smoke >> log 2>&1
+        "$orw" report whole > log 2>&1
         report $? "figures and report are made" || tap_show log "$(cat log)"
         like "$(find whole/figures -name '*.svg' -size +2)" reward "with the curve of the reward"
         unlike "$(cat whole/report.html)" "Not read" "and nothing is left out"
@@ -112,10 +111,19 @@ for version in "$ORW_ROOT"/tests/released/[0-9]*; do
     fi
 done
 
-if command -v gnuplot > /dev/null; then
-    columns() { awk -F '\t' 'NR == 1 { print NF }' whole/claims.tsv; }
-    current=$(columns)
-    run "$orw" report whole --profile smoke --rules 4
-    is "$status $((current > 20)) $(columns)" "0 1 20" "orw report --rules 4 judges the newest results as 0.2.0 did: $err"
-fi
+# migrated FILE TEXT FOLDER NAME: with that FILE among its tables, the report is one that only an earlier release could make.
+migrated() {
+    mkdir -p whole/figures/data/finetune whole/figures/finetune
+    for file in report.html claims.tsv figures/finetune/mine.svg figures/data/finetune/runs.tsv; do echo "$4" > whole/$file; done
+    if [ -n "$2" ]; then echo "$2" > "whole/figures/data/finetune/$1"; else rm -f "whole/figures/data/finetune/$1"; fi
+    run env ORW="$orw" "$ORW_ROOT/analysis/steps.pl" export report --out whole
+    like "$status $err" "^0 warning: .*/whole/$3$" "$4: the report is moved aside"
+    is "$(cd "whole/$3" && cat report.html claims.tsv figures/finetune/mine.svg | uniq -c | xargs)" "3 $4" "whole, with its claims and figures"
+}
+migrated rules.txt 4 report.rules-4 "rules 4"
+migrated rules.txt 4 report.rules-4-2 "rules 4 once more"
+migrated rules.txt '' report.rules-1 "release 0.1.0"
+migrated own-files.txt finetune/mine.svg report.rules-5 "figures of a figures.sh"
+run "$orw" report whole --quiet
+is "$status $err $(echo whole/report.rules-* | wc -w) $(grep -c '<h1>' whole/report.html)" "0  4 1" "today's report stays where it is"
 done_testing

@@ -6,7 +6,7 @@ is $? 0 "--help succeeds"
 for word in setup build data run figures all check clean --profile --np --only --out --yes; do
     like "$help" "^  $word" "--help explains $word"
 done
-unlike "$help" "fashion" "it names the main profiles alone"
+unlike "$help" "rates" "it names the main profiles alone"
 is "$("$ORW_ROOT/reproduce.sh" --list-profiles | awk 'NR > 1 { print $1 }')" "$(grep -v '^#' "$ORW_ROOT/experiments/profiles.tsv" | cut -f 1)" "--list-profiles names all"
 
 refuses() { # refuses PATTERN ARGUMENT...

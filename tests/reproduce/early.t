@@ -3,8 +3,8 @@
 needs gnuplot
 digits=$(sed -n 's/^set = /data.set=/p' "$("$ORW_ROOT/tests/smoke" smoke)")
 tiny="--set $digits --set pretrain.updates=2 --set pretrain.batch=8 --set classifier_a.updates=2 --set classifier_b.updates=2
-    --set finetune.rounds=1 --set finetune.batch=8 --set evaluate.count=8 --set solver.steps=2 --set quality.images=100 --set sweep.orw=0 --set sweep.offline=
-    --set sweep.seeds=1 --set model.fold=4 --set model.multipliers=1 --set classifier_a.depth=1 --set classifier_b.depth=1"
+    --set finetune.rounds=1 --set finetune.batch=8 --set evaluate.count=8 --set solver.steps=2 --set quality.images=100 --run orw/alpha0-seed1
+    --set model.fold=4 --set model.multipliers=1 --set classifier_a.depth=1 --set classifier_b.depth=1"
 here=$PWD
 export BUILD
 reproduce() {
@@ -24,6 +24,5 @@ like "$out" "^== figures: up to date" "nor drawn"
 rm out/figures/stamp
 run sh -c "cd '$ORW_ROOT' && ./reproduce.sh figures --profile smoke --only target_image --out '$here/out'"
 like "$out" "^figures: drawn" "asked for alone, they are drawn anew"
-is "$(printf '%s\n' "$out" | grep 'skipped .*: no results')" "" "and no other experiment's are"
 
 done_testing

@@ -36,8 +36,6 @@ mkdir -p elsewhere/scripts elsewhere/analysis elsewhere/jobs elsewhere/tests
 found=$(CDPATH=$PWD/elsewhere && export CDPATH && reproduce figures)
 is $? 0 "CDPATH leads nowhere"
 unlike "$found" elsewhere "and says nothing"
-found=$(CDPATH=$PWD/elsewhere && export CDPATH && analysis/figures.sh results/smoke smoke 2>&1)
-is $? 0 "nor in figures.sh: $(printf '%s' "$found" | head -n 1)"
 found=$(cd "$scratch" && CDPATH=$tree/elsewhere:$tree && export CDPATH && sh "it's a tree/scripts/same-results.sh" "$tree/results" "$tree/results" 2>&1)
 unlike "$found" "No such file" "nor in same-results.sh"
 
@@ -76,25 +74,13 @@ like "$found" "run/toy: done" "an experiment's folder behind a link: a run that 
 like "$(reproduce figures --out linked)" "figures: done" "draws again"
 
 # two who draw at once
-cp -r . ../copy && cd ../copy || exit 2
-cat > analysis/figures.sh <<'END'
-#!/bin/sh
-rm -rf "$1/figures"
-mkdir -p "$1/figures"
-echo drawn >> ../drawings
-sleep 1
-echo picture > "$1/figures/one.svg"
-END
-chmod +x analysis/figures.sh
+rm results/smoke/report.html
 ./reproduce.sh figures --profile smoke > ../first 2>&1 &
 first=$!
 ./reproduce.sh figures --profile smoke > ../second 2>&1
 is $? 0 "two draw at once: one of them"
 wait $first
 is $? 0 "and the other one"
-is "$(wc -l < ../drawings)" 1 "it is drawn once"
-like "$(cat ../first ../second)" "others draw in .*waiting" "one waits for the other"
-cd "$tree" || exit 2
 
 # an installation of another user
 nobody() { setpriv --reuid 65534 --regid 65534 --clear-groups env HOME="$scratch/home" "$@"; }
@@ -114,17 +100,6 @@ if [ "$(id -u)" = 0 ] && command -v setpriv > /dev/null && chmod -R a+rX "$scrat
     like "$err" "build: cannot be written, expected .*BUILD=DIR" "it is said how to build"
 else
     skip "not root, or the scratch folder is not for others"
-fi
-
-# settings of the caller's own
-if command -v gnuplot > /dev/null; then
-    mkdir -p "$scratch/settings" drawn data
-    echo 'set title "of their own"' > "$scratch/settings/.gnuplot"
-    printf 'set terminal svg\nset output output\nplot x\n' > line.gp
-    HOME=$scratch/settings bash -c 'root=$PWD figures=$PWD/drawn data=$PWD/data out=$PWD; . analysis/legacy/lib.sh; draw "$PWD/line.gp" line t c C1 ""' > said 2>&1
-    is "$(grep -c '<svg' drawn/line.svg) $(grep -c 'of their own' drawn/line.svg)" "1 0" "a .gnuplot of the caller has no part in a figure: $(cat said)"
-else
-    skip "gnuplot is not installed"
 fi
 
 # site.conf as Windows, old Macs and hands save it

@@ -13,13 +13,15 @@ is "$(grep -c '^```sh$' "$ORW_ROOT/docs/results.md")" "$(printf '%s\n' recipe*.s
 for recipe in recipe*.sh; do
     if grep -q h5dump "$recipe" && ! command -v h5dump > /dev/null; then skip "$recipe: h5dump is not installed"; continue; fi
     if grep -q h5py "$recipe" && ! has_python h5py; then skip "$recipe: h5py is not installed"; continue; fi
-    images=$(sed -n 's/^set output "\(.*\)"/\1/p' "$recipe")
     said=$(env "$(grep ^run= recipe01.sh)" sh -e "$recipe" 2> err)
     is "$? $(grep -v '^$\|^data: \|degree sign' err)" "0 " "$recipe runs without a word of complaint"
-    for image in $images; do
-        like "$(cat "$image")" 'id="gnuplot_plot_2"' "and draws $image"
-    done
     if grep -q 'terminal dumb' "$recipe"; then like "$said" '\*' "and draws in text"; fi
 done
 
+# The curves of a drawing: gnuplot gives each a group, in which a path or a polygon goes through several points.
+curves() { perl -0ne 'print scalar grep { / L[^\n]* L|<polygon/ } (split /id="gnuplot_plot_/)[ 1 .. 9 ]' "$1"; }
+is "$(grep -oh '[a-z]*\.\(svg\|png\|pdf\)' recipe*.sh | xargs)" "grid.png runs.svg band.svg tradeoff.svg" "these are the recipes' images"
+is "$(od -A n -t u1 -j 16 -N 8 grid.png | awk '{ print ($3 * 256 + $4 >= 8 * 28), ($3 == $7 && $4 == $8) }')" "1 1" "the grid has 8 by 8 digits"
+is "$(curves runs.svg) $(curves tradeoff.svg)" "3 3" "the plots of runs have a curve for each"
+is "$(curves band.svg)" 2 "that of seeds has a band and a mean"
 done_testing

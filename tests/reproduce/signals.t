@@ -135,7 +135,7 @@ printf '#!/bin/sh\n[ "$1" != info ] || exit 2\necho $$ > drawing\nsleep 20\n' > 
 chmod +x build/bin/orw
 printf '.PHONY: build check\nbuild check:\n\t@echo $$$$ > drawing; sleep 20\n' > Makefile
 sed -i 's/^stage_setup() {/&\n    return 0/' reproduce.sh
-cp build/bin/orw analysis/figures.sh
+printf '#!/bin/sh\necho $$ > drawing\nsleep 20\n' > analysis/steps.pl
 export ORW_VENV=unused # or check would install one
 for stage in figures build check; do
     rm -f drawing

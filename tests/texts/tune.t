@@ -5,7 +5,7 @@
 has_python numpy || skip_all "there is no Python with NumPy"
 orw=$BUILD/bin/orw
 mkdir broken # the report fails, which saves its time
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 cat > told.py << 'END'
 def reward(images, captions):
     print(*captions, sep="\n", file=open("told", "a"))

@@ -10,14 +10,14 @@ use List::Util qw(any min uniq);
 use Repro::Controls qw(with_controls);
 use Repro::Measure qw(is_value missing_column shown_run takes_two);
 use Repro::Page qw(page_script panel_script);
-use Repro::Panels qw(panel_of is_kind);
+use Repro::Panels qw(is_kind panel_of panels_by_method);
 use Repro::Plot qw(quoted);
 use Repro::Rows qw(has_arrays has_rows);
 use Repro::Runs qw(folder_of select_settings with_neighbours);
 use Repro::Styles qw(assign_styles);
 use Repro::Svg qw(shorten_svg);
 use Repro::Table qw(content_of copy_file make_folder names_in number read_table read_with_defaults refuse write_file);
-use Repro::Tool qw(call is_on_path);
+use Repro::Tool qw(call is_on_path tool);
 use Repro::Verdicts qw(changes_of);
 use Repro::Words qw(figure_labels for_drawn for_rows);
 our @EXPORT_OK = qw(declared_figures draw_experiment);
@@ -55,8 +55,8 @@ sub check_users_row {
 
 sub users_figures {
     my ($experiment) = @_;
-    my $path = $experiment->{tables}{figures} // return;
-    my @rows = read_with_defaults($path, [qw(name kind quantity)], map { $_ => '' } qw(experiment place title value runs samples paper caption));
+    my $table = $experiment->{tables}{figures} // return;
+    my @rows = read_with_defaults($table, [qw(name kind quantity)], map { $_ => '' } qw(experiment place title value runs samples paper caption));
     for my $row (@rows) {
         @$row{qw(is_users experiment)} = (1, $experiment->{name});
         $row->{place} ||= 'own';
@@ -133,7 +133,7 @@ sub sheet {
     my $columns = $prompts =~ /\A[1-9][0-9]?\z/ && $prompts > 1 ? $prompts : 8;
     $at->{sheets}{$name} //= do {
         my ($done, $said) = !-f "$samples/final.h5" ? (eval { copy_file("$samples/sheet.png", "$at->{figures}/$name.png"); 1 } // 0, '')
-            : call($at->{orw}, 'grid', "$samples/final.h5", "$at->{figures}/$name.png",
+            : call(tool(), 'grid', "$samples/final.h5", "$at->{figures}/$name.png",
                 has_arrays($run) ? shared_axes($at, $experiment) : ('--count', $columns * min($columns, 8), '--columns', $columns, '--scale', 1));
         unlink "$at->{data}/$name.error";
         not_drawn($at, $name, $said =~ s/\s+\z//r =~ s/.*\n//sr || 'orw grid failed') if !$done && -f "$samples/final.h5";
@@ -202,8 +202,8 @@ sub placed_sheet {
 sub draw_plots {
     my ($at, $name, $panels, $sheets, $caption) = @_;
     my @headings = headings_of(@$panels);
-    $_->{heading} = shift @headings for @$panels;
-    my @legend = assign_styles(map { @{ $_->{plot}{series} } } @$panels);
+    $panels->[$_]{heading} //= $headings[$_] for 0 .. $#$panels;
+    my @legend = assign_styles(map { @{ $_->{plot}{series} } } grep { !$_->{legend} } @$panels);
     my $is_odd = any { (number($_->{first}{about}{'prompts.count'}) // 0) =~ /\A[357]\z/ } map { @{ $_->{settings} } } @$panels;
     my @placed = map { +{ %{ placed_sheet($at, @$_) }, is_odd => $is_odd } } @$sheets;
     write_file("$at->{data}/$name.gp", page_script({ panels => $panels, legend => \@legend, sheets => \@placed, sheets_first => $panels->[0]{sheets_first}, caption => $caption }));
@@ -249,7 +249,8 @@ sub draw_figure {
     my ($name, $title) = @{ $rows[0] }{qw(name title)};
     $title = for_rows($title) if grep { has_rows($_->{first}) } @{ $experiment->{settings} };
     $title = for_drawn($title, map { $_->{first} } @{ $experiment->{settings} });
-    my @panels = map { panel_of($results, $experiment, $rows[$_], @rows > 1 ? "$name-" . ($_ + 1) : $name) } 0 .. $#rows;
+    my @panels = @rows == 1 ? panels_by_method($results, $experiment, $rows[0]) : ();
+    @panels = map { panel_of($results, $experiment, $rows[$_], @rows > 1 ? "$name-" . ($_ + 1) : $name) } 0 .. $#rows unless @panels;
     my @sheets = sheets_of($at, $own, @rows);
     my $has_content = @panels || @sheets && $rows[0]{kind} eq 'samples';
     my $missing = what_is_missing($results, $experiment, @rows);
@@ -273,40 +274,29 @@ sub draw_figure {
     write_file("$at->{figures}/$name.about", map { join("\t", map { tr/\t\n/  /r } @$_) . "\n" } [ title => $title ], [ caption => $below ], [ place => $rows[0]{place} ],
         [ claims => $rows[0]{claims} // '' ], @drawn, (map { [ table => $_->{table} ] } grep { $_->{table} } @panels),
         (map { [ sheet => "$at->{name}/$_->[0].png", $_->[1] ] } @sheets), map { [ source => $_ ] } sort @sources);
-    return say_line("drawn $name");
-}
-
-# What a user's own figures.sh has made, unless that script is known to be gone.
-sub own_files {
-    my ($at) = @_;
-    my $list = "$at->{data}/own-files.txt";
-    unlink $list if $ENV{ORW_EXPERIMENT} && !-f "$ENV{ORW_EXPERIMENT}/figures.sh";
-    return map { $_ => 1 } -f $list ? split /\n/, content_of($list) : ();
+    return 1;
 }
 
 sub remove_drawn {
-    my ($at, %own) = @_;
-    say_line("kept your own figures of $at->{name} as they were; --conf FILE draws them anew") if %own && !$ENV{ORW_EXPERIMENT};
-    unlink "$at->{figures}/$_" for grep { !$own{"$at->{name}/$_"} } names_in($at->{figures});
-    unlink "$at->{data}/$_" for grep { /\.(?:gp|svg|dat|error)\z/ && !$own{"data/$at->{name}/$_"} } names_in($at->{data});
+    my ($at) = @_;
+    unlink map { "$at->{figures}/$_" } names_in($at->{figures});
+    unlink map { "$at->{data}/$_" } grep { /\.(?:gp|svg|dat|error)\z/ } names_in($at->{data});
     return;
 }
 
-# All figures of an experiment, or the one named.
+# Draws all figures of an experiment, or the one named, and returns the names of those that are there.
 sub draw_experiment {
-    my ($results, $experiment, $orw, $wanted) = @_;
+    my ($results, $experiment, $wanted) = @_;
     my ($out, $name) = ($results->{out}, $experiment->{name});
-    my $at = { home => $results->{home}, out => $out, orw => $orw, name => $name, data => $experiment->{data}, figures => "$out/figures/$name", results => "$out/$name",
+    my $at = { home => $results->{home}, out => $out, name => $name, data => $experiment->{data}, figures => "$out/figures/$name", results => "$out/$name",
         has_gnuplot => is_on_path('gnuplot') };
     my @rows = declared_figures($results, $experiment);
     make_folder($at->{figures});
-    my %own = own_files($at);
-    remove_drawn($at, %own) unless $wanted;
-    @rows = grep { !$own{"$name/$_->{name}.about"} } @rows;
-    for my $figure (grep { !$wanted || $_ eq $wanted || $_ eq 'samples' && $wanted =~ /\Agrid-/ } uniq map { $_->{name} } @rows) {
-        draw_figure($at, $results, $experiment, grep { $_->{name} eq $figure } @rows);
-    }
-    return wait_for_children(0);
+    remove_drawn($at) unless $wanted;
+    my @names = grep { !$wanted || $_ eq $wanted } uniq map { $_->{name} } @rows;
+    my @drawn = grep { my $figure = $_; draw_figure($at, $results, $experiment, grep { $_->{name} eq $figure } @rows) } @names;
+    wait_for_children(0);
+    return @drawn;
 }
 
 1;

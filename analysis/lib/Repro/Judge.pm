@@ -10,12 +10,12 @@ use List::Util qw(first uniq);
 use Repro::Checks qw(evaluate_row none_fits own_checks read_checks);
 use Repro::Export ();
 use Repro::Runs qw(read_experiment);
-use Repro::Table qw(content_of names_in read_pairs read_table write_table);
+use Repro::Table qw(content_of names_in read_pairs read_table users_table write_table);
 use Repro::Verdicts qw(verdicts);
 use Repro::Words qw(data_set_of runs_of);
 our @EXPORT_OK = qw(read_results judge write_verdicts);
 
-# The columns of version 0.2.0, in their places, and what a check is made of.
+# Published tables and users' scripts rely on the places of these columns.
 my @CLAIMS = qw(claim quantity setting paper ours low high n verdict dataset profile published published_low published_high agreement experiment
     rules paper_loss control_variate mark case role value test bound);
 my @VERDICTS = qw(claim title paper here verdict changes beside hacking drift budget experiment collapse);
@@ -32,8 +32,8 @@ sub read_results {
         my $is_variant = $name =~ /-/ && -d "$home/../experiments/$name";
         $experiment->{subject} = $is_variant ? $name =~ s/-.*//r : $name;
         $experiment->{own} = read_pairs("$out/$name/experiment.tsv") if !$is_variant && -f "$out/$name/experiment.tsv";
-        # Copies of the user's tables beside the configuration (src/program/own.c).
-        $experiment->{tables}{$_} = "$out/$name/experiment.$_.tsv" for grep { -f "$out/$name/experiment.$_.tsv" } qw(checks figures);
+        # Copies of the user's tables beside the configuration (src/program/own.c), or else what was exported of them.
+        $experiment->{tables}{$_} = users_table("$out/$name/experiment.$_.tsv") for grep { -f "$out/$name/experiment.$_.tsv" } qw(checks figures);
         $experiment->{tables}{$_} //= "$out/figures/data/$name/$_.tsv" for grep { -f "$out/figures/data/$name/$_.tsv" } qw(checks figures);
     }
     return { home => $home, out => $out, profile => $profile, claims => \@claims, experiments => \@experiments,
@@ -130,7 +130,7 @@ sub judge {
         my @own = $experiment->{own} ? own_checks($experiment, $experiment->{own}{claims} // '') : ();
         @$experiment{qw(own_checks own_verdicts without_verdict)} = (\@own, [], []);
         $experiment->{warnings} = [ uniq map { "experiment.claims: $_->{problem}" } grep { $_->{problem} } @own ];
-        my $users = $tables{$name} // $experiment->{tables}{checks};
+        my $users = defined $tables{$name} ? users_table($tables{$name}) : $experiment->{tables}{checks};
         my $table = $users // first { -f } map { "$results->{home}/$_/checks.tsv" } $name, $experiment->{subject};
         push @verdicts, judge_table($results, $experiment, $table, $users || !-d "$results->{home}/../experiments/$name") if defined $table;
     }

@@ -48,26 +48,42 @@ sub axis_label {
 
 # One plot with its labels, between two edges. AREA is the height of the plot itself.
 sub plot_part {
-    my ($top, $plot, $heading, $left, $right, $area) = @_;
+    my ($top, $panel, $heading, $left, $right, $area) = @_;
+    my $plot = $panel->{plot};
     my ($x, $y) = axes_of($plot, $right - $left - 0.7);
     my @up = axis_label($y->{label}, $area + 0.1);
     my ($from, $to) = ($left + 0.13 + LINE * @up + 0.066 * $y->{letters}, $right - 0.16);
     my @along = axis_label($x->{label}, $to - $from + 0.2);
     my $bottom = ($top += defined $heading ? 0.24 : 0.08) + $area;
-    return ($bottom + 0.22 + LINE * @along, 'eval frame', box($from, $to, $bottom, $top), length $heading ? label($heading, $from, $top - 0.11, 'left') : (),
+    my ($below, @legend) = own_legend($bottom + 0.22 + LINE * @along, $panel, $left, $right);
+    return ($below, 'eval frame', @legend, box($from, $to, $bottom, $top), length $heading ? label($heading, $from, $top - 0.11, 'left') : (),
         (map { label($up[$_], $left + 0.1 + LINE * $_, $top + $area / 2, 'center rotate by 90') } 0 .. $#up),
         (map { label($along[$_], ($from + $to) / 2, $bottom + 0.28 + LINE * $_, 'center') } 0 .. $#along), plot_commands($plot, $x, $y));
+}
+
+# The legend that a panel has to itself, in a column below it.
+sub own_legend {
+    my ($top, $panel, $left, $right) = @_;
+    my @commands;
+    for my $style (@{ $panel->{legend} // [] }) {
+        my ($first, @more) = wrapped($style->{label}, $right - $left - SAMPLE - 0.15);
+        push @commands, entry({ %$style, label => $first }, $left + 0.1, $top + 0.08),
+            map { label($more[$_], $left + 0.1 + SAMPLE, $top + 0.08 + LINE * ($_ + 1), 'left') } 0 .. $#more;
+        $top += LINE * (1 + @more);
+    }
+    return ($top + (@commands ? 0.05 : 0), @commands);
 }
 
 # Up to three in a row.
 sub plots_part {
     my ($top, $width, @panels) = @_;
-    my $across = @panels <= 3 ? @panels : 2;
+    my $across = @panels <= 3 ? @panels : @panels <= 6 ? 2 : 3;
     my ($bottom, @commands) = ($top);
     for my $p (0 .. $#panels) {
         $top = $bottom if $p % $across == 0;
         my $heading = @panels > 1 ? '(' . chr(ord('a') + $p % 26) . ") $panels[$p]{heading}" =~ s/ \z//r : undef;
-        my ($below, @part) = plot_part($top, $panels[$p]{plot}, $heading, (map { $width * ($p % $across + $_) / $across } 0, 1), (2.5, 2.1, 1.9)[ $across - 1 ]);
+        my @edges = map { $width * ($p % $across + $_) / $across } 0, 1;
+        my ($below, @part) = plot_part($top, $panels[$p], $heading, @edges, @panels > 6 ? 1.3 : (2.5, 2.1, 1.9)[ $across - 1 ]);
         $bottom = max($bottom, $below);
         push @commands, @part;
     }
@@ -162,7 +178,7 @@ sub page_script {
 # A plot by itself, narrow, so that the report can set plots side by side or one below the other.
 sub panel_script {
     my ($panel, $heading) = @_;
-    my ($bottom, @commands) = plot_part(0, $panel->{plot}, $heading, 0, COLUMN, 2.1);
+    my ($bottom, @commands) = plot_part(0, $panel, $heading, 0, COLUMN, 2.1);
     return script(COLUMN, sprintf('%.2f', $bottom), @commands);
 }
 

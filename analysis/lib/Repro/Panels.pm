@@ -10,6 +10,7 @@ use List::Util qw(first max min uniq);
 use Repro::Controls qw(is_control with_controls);
 use Repro::Measure qw(series training_rewards values_of);
 use Repro::Paper qw(paper_by_alpha paper_curve);
+use Repro::Plot qw(share_axes);
 use Repro::Rows qw(histograms text_columns most_moved rows_of);
 use Repro::Runs qw(select_settings);
 use Repro::Statistics qw(interval);
@@ -17,7 +18,9 @@ use Repro::Styles qw(assign_styles meaning_of);
 use Repro::Table qw(number read_table write_file write_table);
 use Repro::Tradeoff qw(sweeps_of);
 use Repro::Words qw(figure_labels floor for_data grouped labels_of with_interval);
-our @EXPORT_OK = qw(panel_of is_kind);
+our @EXPORT_OK = qw(is_kind panel_of panels_by_method);
+
+use constant MOST_METHODS => 6; # in one plot
 
 sub write_numbers {
     my ($path, $names, @rows) = @_;
@@ -251,7 +254,7 @@ sub tradeoff {
 sub table {
     my ($results, $data, $row, $name, @settings) = @_;
     my @quantities = split ' ', $row->{quantity};
-    my @names = ('setting', (map { described($results, $_, $settings[0])->{words} } @quantities), 'the paper');
+    my @names = ('setting', (map { described($results, $_, $settings[0])->{words} } @quantities), $row->{paper} ? 'the paper' : ());
     my (%paper, @lines);
     @paper{ 'base', split ' ', $row->{runs} } = map { s{/}{ / }gr } split ' ', $row->{paper};
     my @labels = (base_label($settings[0]), labels_of(@settings));
@@ -342,18 +345,41 @@ sub script {
         set => { table => $row->{quantity}, map { split /=/, $_, 2 } split ' ', $row->{value} } };
 }
 
-# { name, caption, method, settings } with { plot }, { table } or { script, set }.
+sub settings_in {
+    my ($experiment, $row) = @_;
+    my ($quantity) = split ' ', $row->{quantity};
+    return grep { interval(values_of('end', $quantity, $_))->{n} } uniq map { select_settings($experiment, $_) } split ' ', $row->{runs};
+}
+
+# { name, caption, method, settings } with { plot }, { table } or { script, set }; of the row's runs, or of the CHOSEN settings.
 sub panel_of {
-    my ($results, $experiment, $row, $name) = @_;
+    my ($results, $experiment, $row, $name, @chosen) = @_;
     return script($experiment->{data}, $row, $name) if $row->{kind} =~ /\.gp\z/;
     my $kind = $KINDS{ $row->{kind} } or return;
-    my ($quantity) = split ' ', $row->{quantity};
-    my @settings = grep { interval(values_of('end', $quantity, $_))->{n} } uniq map { select_settings($experiment, $_) } split ' ', $row->{runs};
+    my @settings = @chosen ? @chosen : settings_in($experiment, $row);
     return if !@settings || $row->{kind} =~ /\A(?:alpha|table)\z/ && @settings < 2;
-    @settings = with_controls($experiment, @settings);
+    @settings = with_controls($experiment, @settings) unless @chosen;
     my %selector_of = ((map { $_ => '' } @settings), map { my $selector = $_; map { $_ => $selector } select_settings($experiment, $_) } reverse split ' ', $row->{runs});
     my $panel = $kind->($results, $experiment->{data}, { %$row, selector_of => \%selector_of }, $name, @settings) or return;
     return { %$panel, name => $name, caption => $row->{caption}, settings => \@settings };
+}
+
+# One plot cannot tell many methods apart, so each gets a panel with a { legend } of its own, beside the first setting. Nothing for few methods.
+sub panels_by_method {
+    my ($results, $experiment, $row) = @_;
+    return unless $row->{kind} =~ /\A(?:curves|rounds|pairs|frontier|tradeoff)\z/;
+    my @settings = with_controls($experiment, settings_in($experiment, $row));
+    my @methods = uniq map { $_->{first}{method} } @settings;
+    return if @methods <= MOST_METHODS;
+    my @panels;
+    for my $method (@methods) {
+        my @chosen = uniq $settings[0], grep { $_->{first}{method} eq $method } @settings;
+        my $panel = panel_of($results, $experiment, $row, "$row->{name}-$method", @chosen) or next;
+        push @panels, { %$panel, heading => $method, legend => [ assign_styles(@{ $panel->{plot}{series} }) ],
+            method => "$panel->{method} Every panel repeats the first setting. The axes are alike, except where a method goes far beyond the others." };
+    }
+    share_axes(map { $_->{plot} } @panels);
+    return @panels;
 }
 
 1;

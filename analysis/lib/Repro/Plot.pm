@@ -12,7 +12,7 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(first max min);
 use Repro::Words qw(floor);
-our @EXPORT_OK = qw(axes_of plot_commands quoted line_of mark_of);
+our @EXPORT_OK = qw(axes_of plot_commands quoted line_of mark_of share_axes);
 
 sub quoted { return "'" . ($_[0] =~ s/[\x00-\x1f\x7f]/ /gr =~ s/'/''/gr) . "'" }
 sub decade { return 10**floor(log($_[0]) / log(10) + 1e-9) }
@@ -69,10 +69,24 @@ sub scaled {
     return { %$axis, linear($axis, $low, $high, $most_tics) };
 }
 
+# Lets the axes of each plot span the series of all, but for those that would leave the others a corner: five times as long as the median one.
+sub share_axes {
+    my @plots = @_;
+    my @series = map { @{ $_->{series} } } @plots or return;
+    for my $side ([ x => 0, 'dx' ], [ y => 1, 'dy' ]) {
+        my ($name, @columns) = @$side;
+        my @lengths = map { my ($low, $high) = extent($plots[0]{$name}, @columns, $_); $high - $low } @series;
+        my @sorted = sort { $a <=> $b } grep { $_ > 0 } @lengths or next;
+        @series = @series[ grep { $lengths[$_] <= 5 * $sorted[ @sorted / 2 ] } 0 .. $#series ];
+    }
+    $_->{spans} = \@series for @plots;
+    return;
+}
+
 # axes_of(PLOT, WIDTH): (x, y) for a plot that is about so many inches wide.
 sub axes_of {
     my ($plot, $width) = @_;
-    my @series = @{ $plot->{series} };
+    my @series = (@{ $plot->{series} }, @{ $plot->{spans} // [] });
     my @across = extent($plot->{x}, 0, 'dx', @series);
     my $x = scaled($plot->{x}, 6, @across);
     $x = scaled($plot->{x}, max(2, min(6, $width / (0.07 * ($x->{letters} + 1.5)))), @across);

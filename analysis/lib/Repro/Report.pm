@@ -19,7 +19,7 @@ our @EXPORT_OK = qw(write_report);
 
 # ---------------------------------------------------------------- figures
 
-# What Figures.pm, or a user's own figures.sh, has said of each figure: { name, experiment, KEY => [[VALUE...]...] }, in the order of figures.tsv.
+# What Figures.pm has said of each figure: { name, experiment, KEY => [[VALUE...]...] }, in the order of figures.tsv.
 sub figures_of {
     my ($results) = @_;
     my (%place, @figures);
@@ -31,11 +31,6 @@ sub figures_of {
             for (split /\n/, content_of("$results->{out}/figures/$experiment->{name}/$name.about")) {
                 my ($key, @values) = split /\t/;
                 push @{ $about{$key} }, \@values if defined $key && $key =~ /\A(?:title|caption|place|claims|panel|legend|table|sheet)\z/;
-            }
-            if (!$about{place}) { # of the draw_* functions
-                next unless $experiment->{own};
-                delete @about{qw(sheet table)};
-                $about{panel} = [ [ "$experiment->{name}/$name." . (-f "$results->{out}/figures/$experiment->{name}/$name.svg" ? 'svg' : 'png') ] ];
             }
             push @figures, { %figure, %about };
         }

@@ -1,13 +1,14 @@
 package Repro::Table;
 
-# The one reader and writer of tables. A table has its column names in the first line that is not a comment (##), after an optional "# ".
-# What spreadsheets add is taken off: a byte order mark, UTF-16, CRLF, quotes, empty cells at the right, commas or semicolons in place of
-# tabs, decimal commas. Everything is bytes. Bad input dies with one line, "FILE: line N: why".
+# The one reader and writer of tables: cells between tabs, and column names in the first line that is not a comment (##), after an optional "# ".
+# What people save from a spreadsheet, `orw export --cells` brings into that form. Everything is bytes. Bad input dies with one line,
+# "FILE: line N: why".
 
 use strict;
 use warnings;
 use Exporter 'import';
-our @EXPORT_OK = qw(content_of base64_of copy_file make_folder cells_of read_table read_with_defaults read_pairs write_file write_table number refuse names_in);
+use Repro::Tool qw(exported);
+our @EXPORT_OK = qw(content_of base64_of copy_file make_folder users_table read_table read_with_defaults read_pairs write_file write_table number refuse names_in);
 
 my $LARGEST = 64 << 20;
 
@@ -36,15 +37,15 @@ sub base64_of {
 sub lines_of {
     my ($path) = @_;
     my $text = content_of($path);
-    if ($text =~ /\A(?:\xff\xfe|\xfe\xff)/) {
-        refuse($path, 'damaged UTF-16') if length($text) % 2;
-        $text = pack 'U*', unpack $text =~ /\A\xff/ ? 'v*' : 'n*', $text;
-        $text =~ s/([\x{d800}-\x{dbff}])([\x{dc00}-\x{dfff}])/chr 0x10000 + (ord($1) - 0xd800 << 10) + ord($2) - 0xdc00/ge;
-        refuse($path, 'damaged UTF-16') if $text =~ /[\x{d800}-\x{dfff}]/;
-        utf8::encode($text);
-    }
     refuse($path, 'holds bytes that no text has') if $text =~ /\x00/;
-    return split /\r\r?\n|\r|\n/, $text =~ s/\A\xef\xbb\xbf//r;
+    return split /\r?\n/, $text;
+}
+
+# { path, lines } of a table that a user has saved, with decimal points for decimal commas. The readers take that in place of a path.
+sub users_table {
+    my ($path) = @_;
+    my $text = exported('--cells', $path =~ s{\A(?=-)}{./}r) =~ s/(?<![^\t\n])([-+]?\d+),(\d+(?:[eE][-+]?\d+)?)(?![^\t\n])/$1.$2/agr;
+    return { path => $path, lines => [ split /\n/, $text ] };
 }
 
 # A finite number, or undef.
@@ -53,30 +54,16 @@ sub number {
     return defined $text && $text =~ /\A[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?\z/a && abs $text < 9**9**9 ? $text + 0 : undef;
 }
 
-sub cells_of {
-    my ($line, $separator) = @_;
-    return split /\t/, $line if $separator eq "\t" && $line !~ /[", ]/; # the fast path for exported numbers
-    my @cells;
-    while ($line =~ /\G(?:"((?:[^"]|"")*)"(?=$separator|\z)|([^$separator]*))($separator?)/gc) {
-        my ($quoted, $plain, $more) = ($1, $2, $3);
-        push @cells, defined $quoted ? $quoted =~ s/""/"/gr : $plain;
-        last if $more eq '';
-    }
-    s/\A[ \t]+|[ \t]+\z//g, s/\A([-+]?\d+),(\d+(?:[eE][-+]?\d+)?)\z/$1.$2/a for @cells;
-    pop @cells while @cells && $cells[-1] eq '';
-    return @cells;
-}
-
 # read_table(PATH, COLUMN...): its rows as hashes, with _file and _line. It must have these columns; cells that are left off are empty.
 sub read_table {
-    my ($path, @needed) = @_;
-    my (@names, @rows, $separator);
+    my ($table, @needed) = @_;
+    my ($path, @lines) = ref $table ? ($table->{path}, @{ $table->{lines} }) : ($table, lines_of($table));
+    my (@names, @rows);
     my $number = 0;
-    for my $line (lines_of($path)) {
+    for my $line (@lines) {
         my $row = { _file => $path, _line => ++$number };
-        next if $line =~ /\A"?##/ || $line !~ /[^\s,;"]/;
-        $separator //= $line =~ /\t/ ? "\t" : $line =~ /;/ ? ';' : ',';
-        my @cells = cells_of($line, $separator);
+        next if $line =~ /\A##/ || $line !~ /\S/;
+        my @cells = split /\t/, $line;
         if (!@names) {
             @names = @cells;
             $names[0] =~ s/\A# *//;
@@ -94,12 +81,12 @@ sub read_table {
 # read_with_defaults(PATH, [COLUMN...], OPTIONAL => DEFAULT...): as read_table. Where an optional column is left out, an unknown one is
 # refused, because it may be that one misspelt.
 sub read_with_defaults {
-    my ($path, $needed, %default) = @_;
-    my @rows = read_table($path, @$needed) or return;
+    my ($table, $needed, %default) = @_;
+    my @rows = read_table($table, @$needed) or return;
     my %known = map { $_ => 1 } @$needed, keys %default, qw(_file _line);
     my ($unknown) = grep { !$known{$_} } sort keys %{ $rows[0] };
     my @absent = grep { !exists $rows[0]{$_} } sort keys %default;
-    refuse($path, "found the column '$unknown', expected one of @absent") if defined $unknown && @absent;
+    refuse($rows[0]{_file}, "found the column '$unknown', expected one of @absent") if defined $unknown && @absent;
     return map { +{ %default, %$_ } } @rows;
 }
 
@@ -125,9 +112,10 @@ sub copy_file { my ($from, $to) = @_; return write_file($to, content_of($from)) 
 
 sub make_folder {
     my ($path) = @_;
-    return if $path eq '' || -d $path;
-    make_folder($path =~ s{/*[^/]*/*\z}{}r);
-    mkdir $path or -d $path or refuse($path, "$!, expected to make this folder");
+    return if -d $path;
+    require File::Path;
+    File::Path::make_path($path, { error => \my $errors });
+    refuse($path, join('', values %{ $errors->[0] }) . ', expected to make this folder') unless -d $path;
     return;
 }
 

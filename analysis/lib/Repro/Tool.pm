@@ -4,14 +4,21 @@ package Repro::Tool;
 
 use strict;
 use warnings;
+use Cwd qw(abs_path);
 use Exporter 'import';
-our @EXPORT_OK = qw(call exported is_on_path tool_path);
+our @EXPORT_OK = qw(call exported home is_on_path tool);
 
-my %batch; # { orw, pid, to, from, has_answered }
-my %lacks_batch; # tools that are older than that option
+my %batch; # { pid, to, from }
 
-# The program orw, for the analysis in the folder HOME: the one that ORW names, or that of its source tree or installation.
-sub tool_path { my ($home) = @_; return (grep { -x } map { m{\A/} ? $_ : "$home/../$_" } $ENV{ORW} || ('build/bin/orw', '../../bin/orw'))[0] }
+# The folder analysis.
+my $home = abs_path(__FILE__) =~ s{/lib/Repro/[^/]*\z}{}r;
+sub home { return $home }
+
+# The program orw: the one that ORW names, or that of the source tree or installation.
+sub tool {
+    my ($found) = grep { -x } map { m{\A/} ? $_ : "$home/../$_" } $ENV{ORW} || ('build/bin/orw', '../../bin/orw');
+    return $found // die(($ENV{ORW} || 'build/bin/orw') . ": missing, expected it built (make build)\n");
+}
 
 sub is_on_path { my ($program) = @_; return scalar grep { -f "$_/$program" && -x _ } split /:/, $ENV{PATH} // '' }
 
@@ -46,7 +53,7 @@ sub call {
 }
 
 sub start_batch {
-    my ($orw) = @_;
+    my $orw = tool();
     pipe my $requests, my $to or die "no pipe for $orw: $!\n";
     my $pid = open(my $from, '-|') // die "no process for $orw: $!\n";    ## no critic
     if (!$pid) {
@@ -54,7 +61,7 @@ sub start_batch {
         become($orw, 'export', '--batch');
     }
     binmode $_ for $to, $from;
-    return (orw => $orw, pid => $$, to => $to, from => $from);
+    return (pid => $$, to => $to, from => $from);
 }
 
 sub end_batch {
@@ -64,23 +71,26 @@ sub end_batch {
     return;
 }
 
-# exported(ORW, ARGUMENT...): what call(ORW, 'export', ARGUMENT...) gives. That is also the remedy where the batch ends without an answer.
-sub exported {
-    my ($orw, @arguments) = @_;
-    return call($orw, 'export', @arguments) if $lacks_batch{$orw} || grep { /[\t\r\n]/ } @arguments;
-    end_batch() if %batch && $batch{orw} ne $orw;
-    %batch = start_batch($orw) unless %batch;
+sub from_batch {
+    my @arguments = @_;
+    %batch = start_batch() unless %batch;
     local $SIG{PIPE} = 'IGNORE';
     syswrite $batch{to}, join("\t", @arguments) . "\n";
     my $text = do { local $/ = "\f"; readline $batch{from} } // '';
     my $status = $text =~ s/\f\z// ? readline $batch{from} : undef;
-    if (($status // '') =~ /\A[0-9]+\n\z/) {
-        $batch{has_answered} = 1;
-        return ($status eq "0\n", $text);
-    }
-    $lacks_batch{$orw} = !$batch{has_answered};
+    return ($status eq "0\n", $text) if ($status // '') =~ /\A[0-9]+\n\z/;
     end_batch();
-    return call($orw, 'export', @arguments);
+    return;
+}
+
+# exported(ARGUMENT...): what `orw export` prints. Dies with its error. Where the batch ends without an answer, a call of its own tells why.
+sub exported {
+    my @arguments = @_;
+    my ($done, $text) = (grep { /[\t\r\n]/ } @arguments) ? () : from_batch(@arguments);
+    ($done, $text) = call(tool(), 'export', @arguments) unless defined $text;
+    my $files = join '|', map { quotemeta } @arguments;
+    die(($text =~ s/\n+\z//r =~ s/.*\n//sr =~ s/\Aorw: error: //r) . "\n") unless $done;
+    return $text =~ s/\A(?:warning: (?:$files): .*\n)+//r;
 }
 
 END { end_batch() if %batch && $batch{pid} == $$ }

@@ -1,1 +1,0 @@
-../legacy/finetune/figures.sh

@@ -1,1 +1,0 @@
-../legacy/methods/compare.pl
