@@ -3,7 +3,7 @@
 #ifndef ORW_CLI_H
 #define ORW_CLI_H
 
-#include "base/base.h"
+#include "base/arguments.h"
 
 int orw_cli_bench(int argc, char **argv);
 int orw_cli_alike(int argc, char **argv);
@@ -28,39 +28,10 @@ int orw_cli_script(int argc, char **argv); /* report, and those of scripts/comma
 int orw_cli_tune(int argc, char **argv);
 int orw_cli_watch(int argc, char **argv);
 
-/* The values of an option that may be given several times. */
-enum { ORW_CLI_MOST_TEXTS = 8192 }; /* two for each column of a table */
-typedef struct orw_cli_texts {
-    int count;
-    const char *texts[ORW_CLI_MOST_TEXTS];
-} orw_cli_texts;
-
-/* One option of a command: --NAME, or --NAME VALUE, or --NAME=VALUE. A list ends with a NULL name. */
-typedef struct orw_cli_option {
-    const char *name; /* with its dashes */
-    enum {
-        ORW_CLI_SWITCH,
-        ORW_CLI_TEXT,
-        ORW_CLI_INT,
-        ORW_CLI_TEXTS,
-        ORW_CLI_MODEL /* a text, through orw_cli_model */
-    } type;
-    void *value;          /* bool, const char *, int or orw_cli_texts: set when the option is given */
-    int minimum, maximum; /* ORW_CLI_INT */
-} orw_cli_option;
-
-/* What is left besides the options. */
-typedef struct orw_cli_operands {
-    int count;
-    char **words;
-} orw_cli_operands;
-
-/* Reads the options wherever they stand, up to "--", and moves the operands to the front of argv. An unknown option is
- * refused with the nearest known one, a number of operands outside of [least, most] with the usage's first line. */
+/* orw_cli_parse, which moves the operands to the front of argv. A number of them outside of [least, most] is refused
+ * with the usage's first line. */
 orw_status orw_cli_read(int argc, char **argv, const char *usage, const orw_cli_option *options, int least, int most,
                         orw_cli_operands *operands);
-/* Where *word is the name of a model (orw_model_locate), it becomes its path, which lives as long as the arguments. */
-orw_status orw_cli_model(const char **word);
 /* Whether --help is among the arguments; if so the usage has been printed. */
 bool orw_cli_help(int argc, char **argv, const char *usage);
 /* A command from its arguments to its exit status: help, or what `answer` does about the request that the options have

@@ -26,7 +26,7 @@ static const char *configuration_in(int argc, char **argv) {
     for (int i = 1; i < argc; i++) {
         const char *word = argv[i];
         if (*word != '-') return orw_home_expand(word);
-        i += orw_is_choice("--set|--out|--stage|--run|--jobs", word);
+        i += orw_is_choice("--set|--out|--stage|--run|--redo|--jobs", word);
     }
     return NULL;
 }

@@ -272,39 +272,21 @@ int orw_cli_parity(int argc, char **argv) {
         "Compares this suite with the reference data in DIR (weights.safetensors, reference.h5):\n"
         "one line per quantity whose name contains TEXT. Status 1 if any is out of tolerance.\n"
         "DIR may also be the folder of a UNet2DModel of diffusers with t, x and v in its reference.h5.\n";
-    const char *directory = NULL, *precision = "f32";
+    const char *precision = "f32";
     parity p = {0};
-    for (int i = 1; i < argc; i++) {
-        if (strcmp(argv[i], "--help") == 0) return fputs(usage, stdout) < 0;
-        if (strcmp(argv[i], "--filter") == 0 && i + 1 < argc)
-            p.filter = argv[++i];
-        else if (strcmp(argv[i], "--precision") == 0 && i + 1 < argc)
-            precision = argv[++i];
-        else if (argv[i][0] != '-' && !directory)
-            directory = argv[i];
-        else {
-            fprintf(stderr, "orw parity: argument %s not understood, expected DIR [--filter TEXT] [--precision f32]\n",
-                    argv[i]);
-            return ORW_EXIT_ERROR;
-        }
-    }
-    if (!directory) {
-        fprintf(stderr, "orw parity: no folder given, expected DIR [--filter TEXT]\n");
-        return ORW_EXIT_ERROR;
-    }
-    if (strcmp(precision, "f32") != 0) {
-        fprintf(stderr, "orw parity: --precision: '%s' found, expected f32, the only one so far\n", precision);
-        return ORW_EXIT_ERROR;
-    }
+    const orw_cli_option options[] = {
+        {"--filter", ORW_CLI_TEXT, &p.filter, 0, 0}, {"--precision", ORW_CLI_TEXT, &precision, 0, 0}, {.name = NULL}};
+    orw_cli_operands folder;
+    if (orw_cli_help(argc, argv, usage)) return 0;
+    orw_status status = orw_cli_read(argc, argv, usage, options, 1, 1, &folder);
+    if (status == ORW_OK && strcmp(precision, "f32") != 0)
+        status = orw_error(ORW_ERR_INPUT, "--precision: '%s' found, expected f32, the only one so far", precision);
+    if (status != ORW_OK) return orw_cli_status(status);
     reference r;
     p.r = &r;
-    orw_status status = reference_open(directory, &r);
+    status = reference_open(folder.words[0], &r);
     if (status == ORW_OK) set_limits(&p);
     if (status == ORW_OK) status = compare(&p);
     reference_close(&r);
-    if (status != ORW_OK) {
-        fprintf(stderr, "orw parity: %s\n", orw_error_text());
-        return ORW_EXIT_ERROR;
-    }
-    return p.failed ? 1 : 0;
+    return status == ORW_OK ? p.failed != 0 : orw_cli_status(status);
 }
