@@ -1,8 +1,7 @@
 /* program.c - the frame of an experiment's driver. */
-#include <stddef.h>
 #include <stdlib.h>
 
-#include "base/home.h"
+#include "base/arguments.h"
 #include "driver.h"
 #include "frame.h"
 #include "reward/scores.h"
@@ -10,101 +9,83 @@
 /* What the command line says; much of it stands in the program. */
 typedef struct arguments {
     orw_program program;
-    const char *config_path, *output, *run, *set, *jobs;
-    const char **sets;    /* all values of --set, NULL behind the last */
+    const char *config_path, *output, *run, *jobs;
+    orw_cli_texts sets;
     const char **command; /* the words but for --jobs, NULL behind the last */
     bool help, markdown, print_config, runs, plan, list, cost, complete, control, identities, quiet, verbose;
 } arguments;
 
-#define AT(member) offsetof(arguments, member)
-static const struct flag {
-    const char *name, *letter, *value; /* letter: its short form; value: what follows it. "": none */
-    size_t at;                         /* of the text that takes the value, or of a bool */
-    const char *help;
-} flags[] = {
-    {"--set", "", " KEY=VALUE", AT(set),
-     "override a key; may be repeated (--set=KEY=VALUE and --out=DIR mean the same)"},
-    {"--out", "", " DIR", AT(output), "results go to DIR/NAME, by the experiment's name (default: results)"},
-    {"--jobs", "", " N", AT(jobs), "use N cores of this machine, without mpirun in front"},
-    {"--run", "", " WHICH", AT(run), "only this group, GROUP, or run, GROUP/NAME; several with commas between"},
-    {"--control", "", "", AT(control),
-     "add each run's control without a reward, as the group no-reward (run.controls = true)"},
-    {"--plan", "", "", AT(plan),
-     "print the jobs with their state, dependencies, ranks and downloads, and stop; takes --cost"},
-    {"--list", "", "", AT(list), "print a table of the runs and their state in DIR, and stop"},
-    {"--cost", "", "", AT(cost),
-     "time a few samples, print the seconds and memory that models and runs will take, and stop"},
-    {"--stage", "", " STAGE", AT(program.stage),
-     "autoencoder | base | rewards | finetune | all: go no further than that (default: all)"},
-    {"--resume", "", "", AT(program.must_resume),
-     "refuse to start unless there is an earlier run in DIR to go on with"},
-    {"--allow-change", "", "", AT(program.allow_change),
-     "what was interrupted may go on with other settings; the files' provenance says which"},
-    {"--keep-scores", "", "", AT(program.keep_scores),
-     "a reward that has changed still gives the same scores: stored scores and runs stay in use"},
-    {"--extend", "", "", AT(program.extend),
-     "complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep has\n"
-     "                    left, or to more finetune.calls; the shorter ones stay beside them"},
-    {"--redo", "", " GROUP", AT(program.redo),
-     "make this group's runs again if other code has made them, as before an edit of its method;\n"
-     "                    several with commas between. The earlier ones stay beside them"},
-    {"--strict", "", "", AT(program.strict), "refuse to keep, or to go on with, what was made by other code"},
-    {"--shared", "", "", AT(program.shared),
-     "others that say so too may work in DIR at the same time, each on runs of its own"},
-    {"--complete", "", "", AT(complete),
-     "do nothing; exit status 3 where something of what is asked for is not complete in DIR"},
-    {"--runs", "", "", AT(runs), "print the options that select each run, a line each, and stop"},
-    {"--identities", "", "", AT(identities),
-     "print the keys that each kind of result depends on, and those that none does, and stop"},
-    {"--quiet", "-q", "", AT(quiet), "warnings and errors alone"},
-    {"--verbose", "-v", "", AT(verbose),
-     "a line of progress every five seconds, where it is no terminal that shows it"},
-    {"--print-config", "", "", AT(print_config), "print the whole configuration and stop"},
-    {"--markdown", "", "", AT(markdown), "print the table of keys and stop"},
-    {"--help", "-h", "", AT(help), "this text"},
-    {.name = NULL}};
+static const char usage[] =
+    "  --set KEY=VALUE   override a key; may be repeated (--set=KEY=VALUE and --out=DIR mean the same)\n"
+    "  --out DIR         results go to DIR/NAME, by the experiment's name (default: results)\n"
+    "  --jobs N          use N cores of this machine, without mpirun in front\n"
+    "  --run WHICH       only this group, GROUP, or run, GROUP/NAME; several with commas between\n"
+    "  --control         add each run's control without a reward, as the group no-reward (run.controls = true)\n"
+    "  --plan            print the jobs with their state, dependencies, ranks and downloads, and stop; takes --cost\n"
+    "  --list            print a table of the runs and their state in DIR, and stop\n"
+    "  --cost            time a few samples, print the seconds and memory that models and runs will take, and stop\n"
+    "  --stage STAGE     autoencoder | base | rewards | finetune | all: go no further than that (default: all)\n"
+    "  --resume          refuse to start unless there is an earlier run in DIR to go on with\n"
+    "  --allow-change    what was interrupted may go on with other settings; the files' provenance says which\n"
+    "  --keep-scores     a reward that has changed still gives the same scores: stored scores and runs stay in use\n"
+    "  --extend          complete runs go on for more rounds (finetune.rounds) from the state.h5 that checkpoint.keep "
+    "has\n"
+    "                    left, or to more finetune.calls; the shorter ones stay beside them\n"
+    "  --redo GROUP      make this group's runs again if other code has made them, as before an edit of its method;\n"
+    "                    several with commas between. The earlier ones stay beside them\n"
+    "  --strict          refuse to keep, or to go on with, what was made by other code\n"
+    "  --shared          others that say so too may work in DIR at the same time, each on runs of its own\n"
+    "  --complete        do nothing; exit status 3 where something of what is asked for is not complete in DIR\n"
+    "  --runs            print the options that select each run, a line each, and stop\n"
+    "  --identities      print the keys that each kind of result depends on, and those that none does, and stop\n"
+    "  --quiet, -q       warnings and errors alone\n"
+    "  --verbose, -v     a line of progress every five seconds, where it is no terminal that shows it\n"
+    "  --print-config    print the whole configuration and stop\n"
+    "  --markdown        print the table of keys and stop\n"
+    "  --help, -h        this text\n";
 
-/* Takes argv[*i] and, of NAME VALUE, the next word too; NAME=VALUE means the same. */
-static orw_status take_word(int argc, char **argv, int *i, arguments *found) {
-    const char *word = argv[*i], *equals = strchrnul(word, '=');
-    for (const struct flag *flag = flags; flag->name && *word == '-'; flag++) {
-        void *at = (char *)found + flag->at;
-        if (!*flag->value && (strcmp(word, flag->name) == 0 || strcmp(word, flag->letter) == 0)) {
-            *(bool *)at = true;
-            if (at == &found->quiet || at == &found->verbose)
-                orw_log_set(at == &found->quiet ? ORW_QUIET : ORW_VERBOSE);
-            return ORW_OK;
-        }
-        if (!*flag->value || orw_choice_of(flag->name, word, (size_t)(equals - word)) < 0) continue;
-        if (!*equals && *i + 1 == argc)
-            return orw_error(ORW_ERR_INPUT, "%s: expected a value behind it; see --help", word);
-        *(const char **)at = orw_home_expand(*equals ? equals + 1 : argv[++*i]);
-        return ORW_OK;
-    }
-    if (word[0] == '-') return orw_error(ORW_ERR_INPUT, "unknown option %s; see --help", word);
-    if (found->config_path)
-        return orw_error(ORW_ERR_INPUT, "two configuration files, %s and %s; expected one", found->config_path, word);
-    found->config_path = orw_home_expand(word);
-    return ORW_OK;
-}
-
-/* Reads on after a mistake: whether it is a question decides who tells of that. */
 static orw_status read_arguments(int argc, char **argv, arguments *found) {
-    const char **set = found->sets = calloc((size_t)argc + 1, sizeof *found->sets);
-    const char **word = found->command = calloc((size_t)argc + 2, sizeof *found->command);
-    char first[1024] = "";
-    if (!set || !word) return orw_error(ORW_ERR_SYSTEM, "no memory for %d arguments", argc);
-    if (argc > 0) *word++ = argv[0];
-    for (int i = 1; i < argc; i++) {
-        const int from = i;
-        found->set = NULL;
-        if (take_word(argc, argv, &i, found) != ORW_OK && !*first)
-            snprintf(first, sizeof first, "%s", orw_error_text());
-        for (int k = from; k <= i && !begins_with(argv[from], "--jobs"); k++) *word++ = argv[k];
-        if (found->set) *set++ = found->set;
-        if (found->set && begins_with(found->set, "run.only=")) found->run = NULL; /* the last one counts */
-    }
-    return *first ? orw_error(ORW_ERR_INPUT, "%s", first) : ORW_OK;
+    const orw_cli_option options[] = {{"--set", ORW_CLI_TEXTS, &found->sets, 0, 0},
+                                      {"--out", ORW_CLI_TEXT, &found->output, 0, 0},
+                                      {"--jobs", ORW_CLI_TEXT, &found->jobs, 0, 0},
+                                      {"--run", ORW_CLI_TEXT, &found->run, 0, 0},
+                                      {"--control", ORW_CLI_SWITCH, &found->control, 0, 0},
+                                      {"--plan", ORW_CLI_SWITCH, &found->plan, 0, 0},
+                                      {"--list", ORW_CLI_SWITCH, &found->list, 0, 0},
+                                      {"--cost", ORW_CLI_SWITCH, &found->cost, 0, 0},
+                                      {"--stage", ORW_CLI_TEXT, &found->program.stage, 0, 0},
+                                      {"--resume", ORW_CLI_SWITCH, &found->program.must_resume, 0, 0},
+                                      {"--allow-change", ORW_CLI_SWITCH, &found->program.allow_change, 0, 0},
+                                      {"--keep-scores", ORW_CLI_SWITCH, &found->program.keep_scores, 0, 0},
+                                      {"--extend", ORW_CLI_SWITCH, &found->program.extend, 0, 0},
+                                      {"--redo", ORW_CLI_TEXT, &found->program.redo, 0, 0},
+                                      {"--strict", ORW_CLI_SWITCH, &found->program.strict, 0, 0},
+                                      {"--shared", ORW_CLI_SWITCH, &found->program.shared, 0, 0},
+                                      {"--complete", ORW_CLI_SWITCH, &found->complete, 0, 0},
+                                      {"--runs", ORW_CLI_SWITCH, &found->runs, 0, 0},
+                                      {"--identities", ORW_CLI_SWITCH, &found->identities, 0, 0},
+                                      {"--quiet", ORW_CLI_SWITCH, &found->quiet, 0, 0},
+                                      {"-q", ORW_CLI_SWITCH, &found->quiet, 0, 0},
+                                      {"--verbose", ORW_CLI_SWITCH, &found->verbose, 0, 0},
+                                      {"-v", ORW_CLI_SWITCH, &found->verbose, 0, 0},
+                                      {"--print-config", ORW_CLI_SWITCH, &found->print_config, 0, 0},
+                                      {"--markdown", ORW_CLI_SWITCH, &found->markdown, 0, 0},
+                                      {"--help", ORW_CLI_SWITCH, &found->help, 0, 0},
+                                      {"-h", ORW_CLI_SWITCH, &found->help, 0, 0},
+                                      {.name = NULL}};
+    ORW_LOCAL(orw_free) char **files = calloc((size_t)argc + 1, sizeof *files);
+    const char **word = found->command = calloc((size_t)argc + 1, sizeof *found->command);
+    if (!files || !word) return orw_error(ORW_ERR_SYSTEM, "no memory for %d arguments", argc);
+    const orw_status status = orw_cli_parse(argc, argv, options, &(orw_cli_operands){.words = files});
+    for (int i = 0; i < argc; i++)
+        if (strcmp(argv[i], "--jobs") == 0)
+            i++;
+        else if (!begins_with(argv[i], "--jobs="))
+            *word++ = argv[i];
+    if (found->quiet || found->verbose) orw_log_set(found->verbose ? ORW_VERBOSE : ORW_QUIET);
+    found->config_path = files[0];
+    if (status != ORW_OK || !files[0] || !files[1]) return status;
+    return orw_error(ORW_ERR_INPUT, "two configuration files, %s and %s; expected one", files[0], files[1]);
 }
 
 static orw_status declare(orw_program *program, const orw_option *const *options) {
@@ -132,7 +113,7 @@ static orw_status configure(orw_program *program, arguments *found, const orw_op
     ORW_CALL(orw_program_check_stages(program));
     if (found->config_path) ORW_CALL(orw_config_read(config, found->config_path));
     ORW_CALL(orw_sweep_of_one_run(config));
-    for (const char **set = found->sets; *set; set++) ORW_CALL(orw_config_set(config, *set));
+    for (int i = 0; i < found->sets.count; i++) ORW_CALL(orw_config_set(config, found->sets.texts[i]));
     if (found->control)
         ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "controls", "true", "--control", false}));
     if (found->run) ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "only", found->run, "--run", false}));
@@ -144,9 +125,7 @@ static orw_status configure(orw_program *program, arguments *found, const orw_op
 
 static void print_help(const orw_program *program, const char *title) {
     printf("%s - %s\n\nusage: [mpirun -n N] %s CONFIG [options]\n\n", program->name, title, program->name);
-    for (const struct flag *flag = flags; flag->name; flag++)
-        printf("  %-18s%s\n", ORW_FORMAT("%s%s%s", flag->name, *flag->letter ? ", " : flag->value, flag->letter),
-               flag->help);
+    fputs(usage, stdout);
     printf("  --version         print version and commit and stop\n\n"
            "A section [run.GROUP] makes a run for each combination of its lists: method, alpha, seed (default:\n"
            "run.seeds, 1,2,3) and any other key by its full name. --set run.GROUP.KEY=VALUES changes one.\n"
@@ -299,7 +278,6 @@ static int run_jobs(const arguments *found, orw_status status) {
 }
 
 static void clear_arguments(arguments *found) {
-    free(found->sets);
     free(found->command);
 }
 

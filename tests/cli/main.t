@@ -39,9 +39,9 @@ is "$status" 0 "the drivers, too: $err"
 like "$out" "^shards = 4$" "take the value"
 fails "set: unknown key 'parallel.shard'" "a misspelt key" "$BUILD/bin/theory" "$conf" --print-config --set=parallel.shard=4
 fails "stage: found 'bas'" "--stage=" "$BUILD/bin/theory" "$conf" --stage=bas --out=mine
-fails "unknown option --resume=yes" "a value for what takes none" "$BUILD/bin/theory" "$conf" --resume=yes
-fails "set: expected a value behind it" "no value" "$BUILD/bin/theory" "$conf" --set
-fails "unknown option --settings=a" "a longer name" "$BUILD/bin/theory" "$conf" --settings=a
+fails "resume: 'yes' found, expected no value" "a value for what takes none" "$BUILD/bin/theory" "$conf" --resume=yes
+fails "set: expected a value after it" "no value" "$BUILD/bin/theory" "$conf" --set
+fails "unknown option '--settings'" "a longer name" "$BUILD/bin/theory" "$conf" --settings=a
 fails "stage: found '--set'" "a value that is an option's name" "$BUILD/bin/theory" "$conf" --out=mine --stage --set
 [ ! -e mine ] && [ ! -e no.png ]
 report $? "and nothing was written"

@@ -7,7 +7,7 @@ mnist=$ORW_ROOT/data/mnist
 driver target_image sweep.orw
 fails "configuration file" "no configuration" "$program"
 fails "nowhere.conf" "a configuration that is not there" "$program" nowhere.conf
-fails "unknown option --frob" "an unknown option" "$program" "$config" --frob
+fails "unknown option '--frob'" "an unknown option" "$program" "$config" --frob
 fails "expected a value" "an option without its value" "$program" "$config" --out
 fails "finetune.rouns.*finetune.rounds" "an unknown key, with the nearest one" "$program" "$config" --set finetune.rouns=3
 fails "finetune.rounds.*many" "an ill-typed value" "$program" "$config" --set finetune.rounds=many
