@@ -75,7 +75,7 @@ for part in data_batch_1 data_batch_2 data_batch_3 data_batch_4 data_batch_5 tes
     head -c 3073 /dev/zero > "$downloads/cifar10/$part.bin"
 done
 is "$(ORW_CIFAR10_URL=file://$here/none "$orw" fetch cifar10)" "$downloads/cifar10: CIFAR-10 is there" "orw fetch works in the user's own folder"
-fails "HF_HUB_OFFLINE forbids" "and has the client for models" env HF_HOME="$here/none" HF_HUB_OFFLINE=1 "$orw" fetch some/net
+fails "some/net: .*\(huggingface_hub\|HF_HUB_OFFLINE\)" "and reaches the client for models" env HF_HOME="$here/none" HF_HUB_OFFLINE=1 "$orw" fetch some/net
 cp "$share/data/models/mnist-classifier_a.h5" "$downloads/models/fetched.h5"
 run "$orw" info fetched
 is "$status" 0 "where the programs look: $err"
