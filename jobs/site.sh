@@ -10,8 +10,6 @@ site_fail() {
 site_decoded() {
     case $(od -An -tx1 -N2 "$site_file") in
         ' ff fe' | ' fe ff') iconv -f UTF-16 -t UTF-8 "$site_file" ;;
-        *' 00') iconv -f UTF-16LE -t UTF-8 "$site_file" ;;
-        ' 00 '*) iconv -f UTF-16BE -t UTF-8 "$site_file" ;;
         *) cat "$site_file" ;;
     esac | LC_ALL=C sed -e 's/^\xef\xbb\xbf//' -e 's/\r*$//' -e 's/\xc2\xa0/ /g' | tr '\r' '\n'
 }
@@ -25,7 +23,7 @@ site_read() {
     bytes=$(head -c 1048577 "$site_file" 2> /dev/null | wc -c) || site_fail "cannot be read to its end, expected the settings of the cluster"
     [ "$bytes" -le 1048576 ] || site_fail "more than 1 MiB, expected a few lines of settings"
     site=$(site_decoded 2> /dev/null | tr '\0' '\1') || site_fail "cannot be read to its end, expected whole text in UTF-8 or UTF-16"
-    site_refuse $'\1' "zero bytes, as a crash leaves them; expected plain text"
+    site_refuse $'\1' "zero bytes, as a crash or another encoding leaves them; expected plain text: save it as UTF-8"
     # A last line such as `[ -d /scratch ] && ORW_TIME=01:00:00` is no failure. The empty line ends one that has a backslash.
     site+=$'\n\n:'
 }

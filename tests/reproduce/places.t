@@ -125,8 +125,6 @@ saved "with a byte order mark and no-break spaces"
 for order in LE BE; do
     { printf '\357\273\277'; cat "$site"; } | iconv -f UTF-8 -t UTF-16$order > jobs/site.conf
     saved "in UTF-16$order"
-    iconv -f UTF-8 -t UTF-16$order "$site" > jobs/site.conf
-    saved "and without its mark"
 done
 printf '%s\n' 'ORW_PARTITON=long' 'export ORW_KERNEL=avx2' 'ORW_RESTARTS=100' > jobs/site.conf
 submit
@@ -148,6 +146,8 @@ truncate -s 4096 jobs/site.conf
 unread "that ends in zeros" "line 2: zero bytes"
 iconv -f UTF-8 -t UTF-16 "$site" | head -c 101 > jobs/site.conf
 unread "that is cut within a character" "cannot be read to its end"
+iconv -f UTF-8 -t UTF-16LE "$site" > jobs/site.conf
+unread "in UTF-16 without its mark" ".*save it as UTF-8"
 printf 'exit 0\nORW_RANKS=4\n' > jobs/site.conf
 unread "that ends its reader" "it calls exit"
 astray() { # astray LINE PATTERN
