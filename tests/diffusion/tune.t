@@ -4,7 +4,7 @@
 orw=$BUILD/bin/orw
 cp -r "$ORW_ROOT/tests/diffusion/noise" model
 mkdir broken # the report fails, which saves its time
-ln -s /bin/false broken/bash
+ln -s /bin/false broken/perl
 PATH=$PWD/broken:$PATH
 tune() {
     "$orw" tune "${base:-./model}" brightness --jobs 1 --set finetune.batch=8 --set finetune.rounds=2 --set finetune.updates_per_round=1 \
