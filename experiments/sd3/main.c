@@ -36,7 +36,7 @@ static const orw_option sd3_options[] = {
     {.key = NULL}};
 
 static const orw_option reward_option[] = {ORW_REWARD_KEY("jpeg_size"), {.key = NULL}};
-static const orw_option *const options[] = {orw_train_options,    sd3_options,   orw_solver_options, ORW_SWEEP_TABLES,
+static const orw_option *const options[] = {orw_train_options,    sd3_options,   orw_solver_options, ORW_GROUP_TABLES,
                                             orw_finetune_options, reward_option, ORW_REWARD_TABLES,  NULL};
 
 static const char *const stages[] = {ORW_STAGE_DATA, ORW_STAGE_EVALUATE, ORW_STAGES_OF_RUN, NULL};

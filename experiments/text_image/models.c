@@ -8,11 +8,6 @@
 
 orw_status open_scenes(experiment *self) {
     const orw_config *config = self->program->config;
-    char name[64];
-    for (int m = 0; m < orw_config_words(config, "variants.methods", m, name, sizeof name); m++) {
-        ORW_LOCAL(orw_method_clear) orw_method method = {0};
-        ORW_CALL(orw_method_make(name, 0, config, &method));
-    }
     ORW_CALL(orw_sprites_load(orw_config_text(config, "data.directory"), &self->sprites));
     ORW_CALL(orw_scene_configure(config, self->sprites, &self->scenes, &self->held_out));
     if (self->scenes.objects != 2 || (self->scenes.cubes > 0 && !orw_scene_of_cubes(&self->scenes)))

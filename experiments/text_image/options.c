@@ -33,7 +33,4 @@ const orw_option text_image_options[] = {
     {"lora.rank", ORW_INT, "", "8", 1, 16384, NULL, "rank of the adapters", "lora"},
     {"lora.alpha", ORW_REAL, "", "8", 1e-6, 1e6, NULL, "adapters are scaled by alpha / rank", "lora"},
     {"lora.rate", ORW_REAL, "", "3e-3", 0, 1, NULL, "learning rate of adapters, in place of finetune.rate", "lora"},
-    {"also.lora", ORW_REALS, "", "", 0, 1e9, NULL, "older form of a group with adapters = true", ORW_INCIDENTAL},
-    {"also.rewards", ORW_REALS, "", "", 0, 1e9, NULL, "older form of a group with reward = others", ORW_INCIDENTAL},
-    {"variants.methods", ORW_WORDS, "", "orw", 0, 0, NULL, "older form of those groups' methods", ORW_INCIDENTAL},
     {.key = NULL}};

@@ -25,7 +25,7 @@ table() { # table EXPERIMENT: its rows in a file, with a head of two lines
     [ -x "$program" ] || fail "$program: missing, expected it built (make build)"
     "$program" --markdown > "$scratch/all" || fail "$program --markdown failed"
     grep -E "^\| .($helpers)\." "$scratch/all" >> "$scratch/helpers" || true
-    grep -v -E "^\| .($helpers|run|sweep|also|variants)\." "$scratch/all" > "$scratch/$1"
+    grep -v -E "^\| .($helpers|run)\." "$scratch/all" > "$scratch/$1"
 }
 # The keys that classifiers and readers share, once, with a column of defaults for each network.
 helpers='classifier_a|classifier_b|class_encoder|dual_encoder|detector|preference|judge'
@@ -51,7 +51,7 @@ page() {
     printf '<!-- written by scripts/dev/update-readme.sh from what the programs declare: do not edit -->\n\n'
     printf 'INI files (`[section]`, `name = value`), overridden by `--set section.name=value`. Unknown keys are refused. `PROGRAM --help` prints\n'
     printf 'the keys of one program, `PROGRAM CONF --print-config` their values, `--identities` what each of them decides.\n\n'
-    printf 'Sections `[run.NAME]` say which runs there are; [start.md](start.md#groups-of-runs) explains them and the older `sweep.*`.\n\n'
+    printf 'Sections `[run.NAME]` say which runs there are; [start.md](start.md#groups-of-runs) explains them.\n\n'
     printf '## finetune and your own experiments; the others share most of these\n\n'
     cat "$scratch/$first"
     for main in experiments/*/main.c; do

@@ -26,12 +26,12 @@ orw_status orw_pretraining_check_guidance(const orw_pretraining *self, double dr
  * the way there draw less and less varied samples. */
 void orw_pretraining_check_coupling(const orw_pretraining *self, bool optimal) {
     const orw_config *config = self->config;
-    const bool sweeps = orw_config_has(config, "sweep.seeds");
+    const bool has_runs = orw_config_has(config, "run.seeds");
     const bool varied =
         orw_config_has(config, "weight.control_variate") && orw_config_real(config, "weight.control_variate") > 0;
     const bool left_to_chance =
         orw_config_has(config, "sampler.kind") && strcmp(orw_config_text(config, "sampler.kind"), "sde") == 0;
-    if (!optimal || self->mode == ORW_MODE_VALIDATE || !(sweeps || varied || left_to_chance)) return;
+    if (!optimal || self->mode == ORW_MODE_VALIDATE || !(has_runs || varied || left_to_chance)) return;
     orw_warn("pretrain.coupling: the base model learnt from optimally coupled pairs, fine-tuning pairs independently: "
              "by that alone its samples lose variety, or leave where they should tend; expected independent");
 }

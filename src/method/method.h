@@ -92,7 +92,7 @@ enum {
 void orw_terms_report(orw_terms *terms, int slot, const orw_tensor *scalar);
 
 /* The register: a line for each method NAME, which is a file src/method/NAME.c with orw_method_NAME and the table of
- * its own keys, orw_NAME_options. Everything else follows from it: keys of the drivers, their sweep.NAME, orw info. */
+ * its own keys, orw_NAME_options. Everything else follows from it: keys of the drivers, orw info. */
 #define ORW_METHODS(METHOD)                                                                                            \
     METHOD(orw)                                                                                                        \
     METHOD(offline)                                                                                                    \

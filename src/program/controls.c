@@ -34,7 +34,7 @@ static orw_status make_control(const orw_config *config, const orw_member *run, 
     const char *method = control_method(orw_config_text(own, "run.method"));
     const int count = orw_dictionary_size(run->variant.override);
     char label[256] = "-tau0";
-    *control = (orw_member){.group = "no-reward", .origin = run->origin, .translated = run->translated};
+    *control = (orw_member){.group = "no-reward", .origin = run->origin};
     ORW_LOCAL(orw_free) char(*texts)[ORW_FORMATTED] = calloc((size_t)count, sizeof *texts);
     ORW_LOCAL(orw_free) const char **overrides = calloc((size_t)count + 3, sizeof *overrides);
     if (!texts || !overrides) return orw_error(ORW_ERR_SYSTEM, "no memory for the control of %s", run->path);
@@ -106,7 +106,6 @@ static orw_status visit_control(void *context, const orw_member *run) {
     if (needs_no_control(run)) return ORW_OK;
     ORW_CALL(make_control(self->config, run, &control));
     control.by_request = true; /* so that it is only a name unless it is chosen, which happens once */
-    strcpy(control.alias, control.path);
     return visit_run(context, &control);
 }
 

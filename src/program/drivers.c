@@ -143,7 +143,7 @@ int orw_experiment_main(int argc, char **argv, const char *name) {
     const struct driver *driver = driver_of(name);
     const orw_option *const options[] = {driver->keys[0],    orw_train_options,       orw_model_options,
                                          orw_resmlp_options, orw_autoencoder_options, orw_pretrain_options,
-                                         orw_solver_options, orw_finetune_options,    ORW_SWEEP_TABLES,
+                                         orw_solver_options, orw_finetune_options,    ORW_GROUP_TABLES,
                                          ORW_METRIC_TABLES,  ORW_REWARD_TABLES,       orw_classifier_b_options,
                                          driver->keys[1],    driver->keys[2],         driver->keys[3],
                                          driver->keys[4],    driver->keys[5],         NULL};

@@ -5,17 +5,9 @@
 #include <string.h>
 
 #include "base/config_lines.h"
+#include "base/text.h"
 #include "experiment.h"
 #include "job_table.h"
-
-static inline bool begins_with(const char *text, const char *start) {
-    return strncmp(text, start, strlen(start)) == 0;
-}
-
-static inline bool ends_with(const char *text, const char *end) {
-    size_t length = strlen(text), tail = strlen(end);
-    return length >= tail && strcmp(text + length - tail, end) == 0;
-}
 
 /* ---- groups.c */
 
@@ -24,12 +16,10 @@ typedef struct orw_member {
     const char *group, *origin; /* "collapse", and where that begins */
     char name[256];             /* in the group: "alpha0.3-seed2" */
     char path[320];             /* "collapse/alpha0.3-seed2" */
-    char alias[320];            /* of a run by request, its folder as a path: "orw/alpha3-seed2"; else empty */
     char keys[2048];            /* what the group sets besides: "orw weight.tau=1000000" */
     bool chosen;                /* by --run */
     bool by_request;            /* its group runs only where --run names it */
     bool seed_by_request;       /* --run has to name the run itself, not its group */
-    bool translated;            /* its group stands for sweep.* or also.* */
     orw_variant variant;
 } orw_member;
 typedef orw_status (*orw_member_body)(void *context, const orw_member *run);
@@ -40,9 +30,12 @@ const char *orw_groups_wanted(const orw_config *config);
 enum { ORW_WANTED = 320 };
 bool orw_groups_next_wanted(const char **rest, char word[ORW_WANTED]);
 bool orw_groups_names(const orw_config *config, const char *name); /* is it one of those words? */
-/* orw_config_alias of [run.GROUP], run.seeds, run.seeds_by_request, run.only, run.controls and sweep.KEY. */
+/* orw_config_alias of [run.GROUP], run.seeds_by_request, run.only and run.controls. */
 orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken);
+bool orw_has_groups(const orw_config *config); /* does its driver take any? */
+/* Where the file that was read is the configuration of one run, as run files hold it: makes that the only run. */
+orw_status orw_groups_of_one_run(orw_config *config);
 /* After all --set: a group with by_request that they have changed counts as requested, and loses that line. */
 void orw_groups_request_changed(orw_config *config);
 /* body(context, run) for every run of every group. ORW_ERR_INPUT for a group that is wrong in itself. */
@@ -103,21 +96,15 @@ orw_status orw_selection_work(orw_program *program, orw_program_body body);
 orw_status orw_print_plan(orw_program *program, orw_program_body body, const char *path, bool with_cost);
 orw_status orw_print_list(orw_program *program, orw_program_body body);
 orw_status orw_print_cost(orw_program *program, orw_program_body body);
-orw_status orw_print_runs(const orw_config *config, const char *path);
+orw_status orw_print_runs(const orw_config *config);
 void orw_downloads_add(const orw_config *config, orw_job *job); /* to its lists `downloads` and `missing` */
 
-/* ---- sweep_keys.c */
+/* ---- migrate_sweep.c */
 
-/* The part of the alias that takes sweep.KEY. */
-orw_status orw_sweep_axis(orw_config *config, const char *origin, const char *key, const char *value, bool *taken);
-/* Where the file that was read is the configuration of one run, as run files hold it: that is the only run. */
-orw_status orw_sweep_of_one_run(orw_config *config);
-/* After all --set: removes the groups of the file that --set sweep.* and also.* take the place of. */
-orw_status orw_sweep_override(orw_config *config);
-/* May --set sweep.* have taken the method's runs away, to select one run of many? */
-bool orw_sweep_may_hide(const orw_config *config, const char *method);
-/* Lines of `groups`: the groups of `config` and those that its sweep.* and also.* stand for. */
-orw_status orw_sweep_translate(const orw_config *config, orw_config *groups);
+/* The part of the alias that takes sweep.*, also.* and variants.*. Those of a file wait for orw_migrate_sweep. */
+orw_status orw_migrate_sweep_key(orw_config *config, const char *origin, const char *key, const char *value,
+                                 bool *taken);
+orw_status orw_migrate_sweep(orw_config *config);
 
 /* ---- own.c */
 

@@ -7,6 +7,14 @@
 
 enum { MOST_RUNS = 4096, MOST_KEYS = 12, LONGEST_GROUP = 40, LONGEST_LABEL = 120, VALUE = 1024, KEY = 64 };
 
+const orw_option orw_group_options[] = {{"run.seeds", ORW_INTS, "", "1,2,3", 0, 2147483647, NULL,
+                                         "the seeds of every group that has no `seed` of its own", ORW_INCIDENTAL},
+                                        {.key = NULL}};
+
+bool orw_has_groups(const orw_config *config) {
+    return orw_config_has(config, "run.seeds");
+}
+
 /* May one value of the key that a list calls `name` have commas? */
 static bool takes_commas(const orw_config *config, const char *name) {
     const orw_option *option = orw_config_option(config, name);
@@ -26,20 +34,18 @@ static const char *list_of(const orw_config *config, const char *name, const cha
 orw_status orw_groups_alias(const void *unused, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken) {
     (void)unused;
-    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
+    if (!orw_has_groups(config)) return ORW_OK;
     if (begins_with(key, "runs.") && strchr(key + strlen("runs."), '.')) {
         const char *name = key + strlen("runs.");
         const int length = (int)strcspn(name, ".");
         return orw_error(ORW_ERR_INPUT, "%s: found the section [runs.%.*s], expected [run.%.*s]", origin, length, name,
                          length, name);
     }
-    if (begins_with(key, "sweep.")) value = list_of(config, key + strlen("sweep."), value);
-    if (!begins_with(key, "run.")) return orw_sweep_axis(config, origin, key, value, taken);
+    if (!begins_with(key, "run.")) return orw_migrate_sweep_key(config, origin, key, value, taken);
     const char *group = key + strlen("run."), *dot = strchr(group, '.');
     char section[KEY] = "run";
-    *taken = dot || orw_is_choice("only|seeds|seeds_by_request|controls", group);
+    *taken = dot || orw_is_choice("only|seeds_by_request|controls", group);
     if (!*taken) return ORW_OK;
-    if (strcmp(group, "seeds") == 0) return orw_config_assign(config, origin, "sweep.seeds", value);
     if (dot) {
         const bool dotted_head = dot[1] && key[strlen(key) - 1] == '.';
         if (dot == group || dot - group > LONGEST_GROUP || group + strspn(group, NAME_SIGNS) != dot || dotted_head)
@@ -58,27 +64,24 @@ orw_status orw_groups_alias(const void *unused, orw_config *config, const char *
     return orw_config_keep(config, line);
 }
 
-/* --set run.awm.method=awm defines a group, as it does where the file has none: the alphas of one by request go. */
-static void forget_redefined(orw_config *config) {
-    for (int m = 0; orw_method_name(m); m++) {
-        const char *section = ORW_FORMAT("run.%s", orw_method_name(m));
-        const orw_config_line *method = orw_config_line_find(config, section, "method");
-        const orw_config_line *alpha = orw_config_line_find(config, section, "alpha");
-        if (orw_config_line_find(config, section, "by_request") && method && !method->in_file && alpha &&
-            alpha->in_file)
-            orw_config_forget(config, section, "alpha");
-    }
+orw_status orw_groups_of_one_run(orw_config *config) {
+    if (!orw_has_groups(config) || orw_config_line_at(config, 0)) return ORW_OK;
+    const char *method = orw_config_raw(config, "run.method"), *section = ORW_FORMAT("run.%s", method);
+    if (!orw_is_method(method)) return ORW_OK;
+    ORW_CALL(orw_config_keep(config, (orw_config_line){section, "method", method, "run.method", true}));
+    ORW_CALL(orw_config_keep(
+        config, (orw_config_line){section, "alpha", orw_config_raw(config, "run.alpha"), "run.alpha", true}));
+    ORW_CALL(orw_config_assign(config, "run.seed", "run.seeds", orw_config_raw(config, "run.seed")));
+    for (const orw_option *option = orw_run_options; option->key; option++)
+        ORW_CALL(orw_config_assign(config, "", option->key, option->preset));
+    return ORW_OK;
 }
 
 void orw_groups_request_changed(orw_config *config) {
     const orw_config_line *line;
-    forget_redefined(config);
     for (int i = 0; (line = orw_config_line_at(config, i)); i++) {
         const orw_config_line *mark = orw_config_line_find(config, line->section, "by_request");
-        if (!mark || !mark->in_file) continue;
-        const char *name = line->section + strlen("run.");
-        const char *alphas = ORW_FORMAT("%s.%s", orw_is_method(name) ? "sweep" : "also", name);
-        if (strcmp(line->origin, "--set") == 0 || (orw_config_has(config, alphas) && *orw_config_raw(config, alphas))) {
+        if (mark && mark->in_file && !line->in_file) {
             orw_config_forget(config, ORW_FORMAT("%s", line->section), "by_request");
             i--; /* the following lines have moved up */
         }
@@ -138,18 +141,12 @@ static orw_status check_key(const orw_config *config, const list *of) {
         return orw_error(ORW_ERR_INPUT, "%s: unknown key '%s', the nearest one is '%s'", of->line.origin, name,
                          nearest + (begins_with(nearest, "run.") ? strlen("run.") : 0));
     }
-    if (orw_choice_of("run|sweep|also|variants", name, strcspn(name, ".")) < 0 &&
-        !orw_is_choice("experiment.name|experiment.driver|experiment.claims", name))
+    if (!begins_with(name, "run.") && !orw_is_choice("seeds|experiment.name|experiment.driver|experiment.claims", name))
         return ORW_OK;
     return orw_error(
         ORW_ERR_INPUT,
         "%s: found %s, which is about the whole experiment or says which runs it has; expected it outside the groups",
         of->line.origin, name);
-}
-
-/* Does it stand for sweep.* or also.*? */
-static bool is_older(const orw_config_line *line) {
-    return !line->in_file && strcmp(line->origin, "--set") != 0;
 }
 
 /* `scratch` takes the value, to see whether its key does. */
@@ -158,10 +155,6 @@ static orw_status check_value(orw_config *scratch, const list *of, orw_dictionar
     ORW_CALL(orw_config_assign(scratch, origin, of->key, of->value));
     const orw_option_type type = orw_config_option(scratch, of->key)->type;
     const bool unfit = strlen(of->value) >= ORW_WORD || of->value[strspn(of->value, NAME_SIGNS ".")];
-    if (is_older(&of->line) && orw_is_basis_key(scratch, of->key, of->value))
-        return orw_error(ORW_ERR_INPUT,
-                         "%s: found %s, expected a key of fine-tuning or of the solver; a group [run.NAME] takes any",
-                         origin, name);
     if (!begins_with(of->key, "run.") && (!*of->value || (unfit && (type == ORW_INT || type == ORW_REAL))))
         return orw_error(ORW_ERR_INPUT,
                          "%s: %s: found '%s', expected lower-case letters, digits and . _ - alone, since it "
@@ -174,19 +167,31 @@ static orw_status check_value(orw_config *scratch, const list *of, orw_dictionar
     return orw_dictionary_set(seen, orw_config_raw(scratch, of->key), "yes");
 }
 
-static orw_status add_list(orw_config *scratch, const orw_config_line *line, group *to) {
+/* What `reward = others` means: the reward networks of scenes that are not the experiment's reward. */
+static const char *other_rewards(const char *own) {
+    return strcmp(own, "alignment") == 0    ? "detection,preference"
+           : strcmp(own, "detection") == 0  ? "alignment,preference"
+           : strcmp(own, "preference") == 0 ? "alignment,detection"
+                                            : "alignment,detection,preference";
+}
+
+static orw_status add_list(const orw_config *config, const orw_config_line *line, group *to) {
+    ORW_LOCAL(orw_config_destroy) orw_config *scratch = NULL;
     list *added = &to->lists[to->count++];
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *seen = NULL;
     *added = (list){.line = *line, .count = 1};
-    const bool own = !strchr(line->name, '.') && !orw_config_has(scratch, line->name);
+    const bool own = !strchr(line->name, '.') && !orw_config_has(config, line->name);
     snprintf(added->key, KEY, "%s%s", own ? "run." : "", line->name);
-    ORW_CALL(check_key(scratch, added));
+    ORW_CALL(check_key(config, added));
+    if (strcmp(added->key, "reward") == 0 && strcmp(line->value, "others") == 0)
+        added->line.value = other_rewards(orw_config_raw(config, "reward"));
     if (!*line->value)
         return orw_error(ORW_ERR_INPUT, "%s: %s: found nothing, which makes no run at all; expected a value or more",
                          line->origin, line->name);
-    for (const char *end = end_of(line->value); *end; end = end_of(end + 1)) added->count++;
+    for (const char *end = end_of(added->line.value); *end; end = end_of(end + 1)) added->count++;
     if (to->runs <= MOST_RUNS) to->runs *= added->count;
     ORW_CALL(orw_dictionary_create(&seen));
+    ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &scratch));
     for (int i = 0; i < added->count; i++) {
         ORW_CALL(take_item(added, i));
         ORW_CALL(check_value(scratch, added, seen));
@@ -219,7 +224,7 @@ static bool has_seed(const char *seeds, long seed) {
 
 static orw_status read_common_seeds(const orw_config *groups, group *found) {
     const orw_config_line *more = orw_config_line_find(groups, "run", "seeds_by_request");
-    orw_format(found->seeds, "%s", orw_config_raw(groups, "sweep.seeds"));
+    orw_format(found->seeds, "%s", orw_config_raw(groups, "run.seeds"));
     found->ordinary_seeds = *found->seeds != 0;
     for (const char *end = end_of(found->seeds); *end; end = end_of(end + 1)) found->ordinary_seeds++;
     for (const char *item = more ? more->value : ""; *item; item = end_of(item), item += *item != 0) {
@@ -234,7 +239,7 @@ static orw_status read_common_seeds(const orw_config *groups, group *found) {
     return ORW_OK;
 }
 
-static orw_status read_group(orw_config *groups, const orw_config_line *head, group *found) {
+static orw_status read_group(const orw_config *groups, const orw_config_line *head, group *found) {
     const orw_config_line *method = orw_config_line_find(groups, head->section, "method"), *line;
     const orw_config_line *seed = orw_config_line_find(groups, head->section, "seed");
     const orw_config_line *alpha = orw_config_line_find(groups, head->section, "alpha");
@@ -306,7 +311,7 @@ bool orw_groups_names(const orw_config *config, const char *name) {
 static bool is_chosen(const orw_config *config, const orw_member *run) {
     if (!*orw_groups_wanted(config)) return !run->by_request;
     return (!run->seed_by_request && orw_groups_names(config, run->group)) || orw_groups_names(config, run->path) ||
-           orw_groups_names(config, run->variant.name) || orw_groups_names(config, run->alias);
+           orw_groups_names(config, run->variant.name);
 }
 
 /* The group's value of a key, else the configuration's. */
@@ -321,7 +326,6 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     const char *overrides[MOST_KEYS + 2] = {texts[0]}, *method = of->lists[0].value;
     const list *seed = &of->lists[of->count - 2], *alpha = seed + 1;
     *run = (orw_member){.group = of->head->section + strlen("run."), .origin = of->head->origin};
-    run->translated = is_older(of->head);
     run->seed_by_request = number / alpha->count % seed->count >= of->ordinary_seeds;
     for (int i = of->count - 1; i >= 0; number /= of->lists[i--].count)
         ORW_CALL(take_item(&of->lists[i], number % of->lists[i].count));
@@ -343,16 +347,12 @@ static orw_status make_run(const orw_config *config, group *of, int number, orw_
     orw_append(run->name, sizeof run->name, "%s", made->name + strlen(made->setting) + 1);
     orw_append(run->path, sizeof run->path, "%s/%s", run->group, run->name);
     run->by_request = of->by_request;
-    /* An alpha that has moved from [run.orw] to a group by request is still found as orw/alpha3-seed1. */
-    if (run->by_request)
-        orw_append(run->alias, sizeof run->alias, "%s/%s", made->setting, made->name + strlen(made->setting) + 1);
     run->chosen = is_chosen(config, run);
     return orw_dictionary_set(made->override, "run.group", "%s", run->group);
 }
 
 typedef struct walk {
     const orw_config *config;
-    orw_config *groups;
     orw_member_body body;
     void *context;
     orw_dictionary *chosen; /* the folders of the ordinary groups' chosen runs */
@@ -368,10 +368,10 @@ static orw_status visit_run(const walk *self, orw_member *run) {
 
 static orw_status visit_groups(walk *self, bool by_request) {
     const orw_config_line *head;
-    for (int i = 0; (head = orw_config_line_at(self->groups, i)); i++) {
+    for (int i = 0; (head = orw_config_line_at(self->config, i)); i++) {
         group one;
         if (*head->name || !begins_with(head->section, "run.")) continue;
-        ORW_CALL(read_group(self->groups, head, &one));
+        ORW_CALL(read_group(self->config, head, &one));
         if (one.by_request != by_request) continue;
         if ((self->runs += one.runs) > MOST_RUNS)
             return orw_error(ORW_ERR_INPUT, "%s: with [%s] there are more than %d runs, expected shorter lists",
@@ -388,13 +388,9 @@ static orw_status visit_groups(walk *self, bool by_request) {
 }
 
 orw_status orw_groups_declared(const orw_config *config, orw_member_body body, void *context) {
-    ORW_LOCAL(orw_config_destroy) orw_config *groups = NULL;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *chosen = NULL;
-    if (!orw_config_has(config, "sweep.seeds")) return ORW_OK;
-    ORW_CALL(orw_config_derive(config, (const char *const[]){NULL}, &groups));
-    ORW_CALL(orw_sweep_translate(config, groups));
     ORW_CALL(orw_dictionary_create(&chosen));
-    walk self = {config, groups, body, context, chosen, 0};
+    walk self = {config, body, context, chosen, 0};
     ORW_CALL(visit_groups(&self, false));
     return visit_groups(&self, true);
 }

@@ -13,30 +13,7 @@
 typedef struct planning {
     const orw_program *program;
     orw_job_table *table;
-    bool shipped; /* the configuration is one of the profiles */
 } planning;
-
-static bool is_shipped(const char *path) {
-    char file[ORW_PATH], home[ORW_PATH + 16];
-    return path && realpath(path, file) && realpath(orw_source_directory(), home) &&
-           begins_with(file, strcat(home, "/experiments/"));
-}
-
-static bool has_groups(const orw_program *program) {
-    return orw_config_has(program->config, "sweep.seeds");
-}
-
-/* Scripts that are older than groups expect --set options, of sweep.* and of the profiles that come with the suite. */
-static void write_options(const orw_member *run, bool shipped, char *text, size_t capacity) {
-    const orw_config *own = run->variant.config;
-    if (!shipped && !run->translated) {
-        orw_append(text, capacity, "--run %s", run->path);
-        return;
-    }
-    if (strcmp(run->group, orw_config_raw(own, "run.method")) == 0 && !begins_with(run->name, run->group))
-        orw_append(text, capacity, "--set sweep.%s=%s ", run->group, orw_config_raw(own, "run.alpha"));
-    orw_append(text, capacity, "--set sweep.seeds=%s --set run.only=%s", orw_config_raw(own, "run.seed"), run->path);
-}
 
 static orw_status add_job(orw_job_table *table, const char *name, const orw_config *config, orw_job **job) {
     ORW_CALL(orw_job_table_add(table, job));
@@ -56,7 +33,7 @@ static orw_status add_run(void *context, const orw_member *run) {
     snprintf(job->folder, sizeof job->folder, "%s", run->variant.name);
     snprintf(job->reference, sizeof job->reference, "%s", REFERENCE_OF(self->program, run->variant.config));
     snprintf(job->keys, sizeof job->keys, "%s", run->keys);
-    write_options(run, self->shipped, job->options, sizeof job->options);
+    orw_append(job->options, sizeof job->options, "--run %s", run->path);
     orw_downloads_add(run->variant.config, job);
     if (orw_run_has(self->program, job->folder, "policy.h5")) job->state = ORW_JOB_STALE;
     if (orw_run_is_interrupted(self->program, job->folder)) job->state = ORW_JOB_INTERRUPTED;
@@ -69,22 +46,21 @@ static uint64_t digest_settings(const orw_config *config) {
     uint64_t digest = 0;
     for (int i = 0; (option = orw_config_option_at(config, i)); i++) {
         const char *value = orw_config_raw(config, option->key);
-        if (orw_choice_of("run|sweep|also|variants", option->key, strcspn(option->key, ".")) < 0)
-            digest = orw_digest(value, strlen(value) + 1, digest);
+        if (!begins_with(option->key, "run.")) digest = orw_digest(value, strlen(value) + 1, digest);
     }
     return digest;
 }
 
-static orw_status add_jobs(const orw_program *program, const char *path, orw_job_table *table) {
+static orw_status add_jobs(const orw_program *program, orw_job_table *table) {
     orw_job *first = NULL;
     snprintf(table->experiment, sizeof table->experiment, "%s", orw_own_name(program));
     table->driver = program->name;
     table->settings = digest_settings(program->config);
-    ORW_CALL(add_job(table, has_groups(program) ? "models" : "all", program->config, &first));
-    if (has_groups(program))
+    ORW_CALL(add_job(table, orw_has_groups(program->config) ? "models" : "all", program->config, &first));
+    if (orw_has_groups(program->config))
         snprintf(first->options, sizeof first->options, "--stage %s",
                  orw_program_stage(program, "rewards") ? "rewards" : program->stage);
-    ORW_CALL(orw_groups_chosen(program->config, add_run, &(planning){program, table, is_shipped(path)}));
+    ORW_CALL(orw_groups_chosen(program->config, add_run, &(planning){program, table}));
     if (table->count == 1) orw_downloads_add(program->config, &table->jobs[0]);
     return ORW_OK;
 }
@@ -162,13 +138,14 @@ static orw_status check_reward_names(void *unused, const orw_member *run) {
 /* The table is of use without downloads and without an estimate, so neither is an error. */
 orw_status orw_print_plan(orw_program *program, orw_program_body body, const char *path, bool with_cost) {
     ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
-    ORW_CALL(add_jobs(program, path, &table));
+    ORW_CALL(add_jobs(program, &table));
     if (orw_program_wants_rewards(program)) ORW_CALL(orw_groups_chosen(program->config, check_reward_names, NULL));
     orw_status status = with_cost || orw_file_exists(program->output) ? inspect(program, body, &table) : ORW_OK;
     if (status != ORW_ERR_INPUT || !*table.jobs[0].missing) ORW_CALL(status);
     if (table.jobs[0].state == ORW_JOB_COMPLETE && orw_own_tables_changed(program, path))
         table.jobs[0].state = ORW_JOB_STALE; /* that job copies them */
-    if (status == ORW_OK && with_cost && has_groups(program) && count_in_state(&table, ORW_JOB_COMPLETE) < table.count)
+    if (status == ORW_OK && with_cost && orw_has_groups(program->config) &&
+        count_in_state(&table, ORW_JOB_COMPLETE) < table.count)
         status = estimate(program, body, &table);
     if (status == ORW_STOPPED) return status;
     if (status != ORW_OK) orw_warn("the plan lacks %s: %s", with_cost ? "costs" : "states", orw_error_text());
@@ -178,7 +155,7 @@ orw_status orw_print_plan(orw_program *program, orw_program_body body, const cha
 
 orw_status orw_print_list(orw_program *program, orw_program_body body) {
     ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
-    ORW_CALL(add_jobs(program, NULL, &table));
+    ORW_CALL(add_jobs(program, &table));
     if (count_in_state(&table, ORW_JOB_STALE)) ORW_CALL(inspect(program, body, &table));
     orw_job_table_print_list(&table);
     return ORW_OK;
@@ -186,22 +163,21 @@ orw_status orw_print_list(orw_program *program, orw_program_body body) {
 
 orw_status orw_print_cost(orw_program *program, orw_program_body body) {
     ORW_LOCAL(orw_job_table_clear) orw_job_table table = {0};
-    if (!has_groups(program))
+    if (!orw_has_groups(program->config))
         return orw_error(ORW_ERR_INPUT, "--cost: %s has no groups of runs; experiments/profiles.tsv has its cost",
                          program->name);
-    ORW_CALL(add_jobs(program, NULL, &table));
+    ORW_CALL(add_jobs(program, &table));
     ORW_CALL(estimate(program, body, &table));
     orw_job_table_print_cost(&table);
     return ORW_OK;
 }
 
-static orw_status print_options(void *shipped, const orw_member *run) {
-    char options[sizeof((orw_job *)0)->options] = "";
-    write_options(run, *(bool *)shipped, options, sizeof options);
-    puts(options);
+static orw_status print_options(void *unused, const orw_member *run) {
+    (void)unused;
+    printf("--run %s\n", run->path);
     return ORW_OK;
 }
 
-orw_status orw_print_runs(const orw_config *config, const char *path) {
-    return orw_groups_chosen(config, print_options, &(bool){is_shipped(path)});
+orw_status orw_print_runs(const orw_config *config) {
+    return orw_groups_chosen(config, print_options, NULL);
 }

@@ -36,7 +36,7 @@ static const char usage[] =
     "  --strict          refuse to keep, or to go on with, what was made by other code\n"
     "  --shared          others that say so too may work in DIR at the same time, each on runs of its own\n"
     "  --complete        do nothing; exit status 3 where something of what is asked for is not complete in DIR\n"
-    "  --runs            print the options that select each run, a line each, and stop\n"
+    "  --runs            print --run GROUP/NAME for each run, a line each, and stop\n"
     "  --identities      print the keys that each kind of result depends on, and those that none does, and stop\n"
     "  --quiet, -q       warnings and errors alone\n"
     "  --verbose, -v     a line of progress every five seconds, where it is no terminal that shows it\n"
@@ -112,13 +112,13 @@ static orw_status configure(orw_program *program, arguments *found, const orw_op
     orw_config_set_alias(config, orw_groups_alias, NULL);
     ORW_CALL(orw_program_check_stages(program));
     if (found->config_path) ORW_CALL(orw_config_read(config, found->config_path));
-    ORW_CALL(orw_sweep_of_one_run(config));
+    ORW_CALL(orw_migrate_sweep(config));
+    ORW_CALL(orw_groups_of_one_run(config));
     for (int i = 0; i < found->sets.count; i++) ORW_CALL(orw_config_set(config, found->sets.texts[i]));
     if (found->control)
         ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "controls", "true", "--control", false}));
     if (found->run) ORW_CALL(orw_config_keep(config, (orw_config_line){"run", "only", found->run, "--run", false}));
     ORW_CALL(orw_own_settle(program));
-    ORW_CALL(orw_sweep_override(config));
     orw_groups_request_changed(config);
     return orw_program_choose_stage(program, program->stage);
 }
@@ -203,7 +203,7 @@ static bool only_prints(const arguments *found) {
 static orw_status print(const orw_program *program, const arguments *found, const char *title) {
     if (found->identities) return orw_program_print_identities(program);
     if (found->runs) ORW_CALL(orw_selection_check(program->config, true));
-    if (found->runs) return orw_print_runs(program->config, found->config_path);
+    if (found->runs) return orw_print_runs(program->config);
     if (found->help) print_help(program, title);
     if (found->markdown) orw_config_print_markdown(program->config, stdout);
     if (found->print_config) orw_config_print_ini(program->config, stdout);

@@ -37,10 +37,10 @@ typedef struct orw_program {
 
 /* run.method, run.alpha, run.seed: which run of the sweep it is. Set by what makes runs; a user's are refused. */
 extern const orw_option orw_run_options[];
-/* sweep.*, the older form of groups. A driver that declares them takes sections [run.GROUP], too. */
-extern const orw_option orw_sweep_options[];
-/* In a driver's list: the keys of all methods, of a run and of the sweep. */
-#define ORW_SWEEP_TABLES orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_run_options, orw_sweep_options
+/* run.seeds. A driver that declares it takes sections [run.GROUP], too. */
+extern const orw_option orw_group_options[];
+/* In a driver's list: the keys of all methods, of a run and of groups. */
+#define ORW_GROUP_TABLES orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_run_options, orw_group_options
 
 /* The driver's work. Where groups set keys of data, models, rewards or measures it is called for each such basis, with
  * these values in the program's configuration, and its places are kept apart by them; before that once for each with no

@@ -34,10 +34,6 @@ static orw_status check_run(void *context, const orw_member *run) {
     ORW_CALL(orw_dictionary_set(seen->names, run->path, "%s", run->origin));
     seen->chosen += run->chosen;
     if (run->by_request && !run->chosen) return ORW_OK;
-    if (run->by_request) ORW_CALL(orw_dictionary_set(seen->names, run->alias, "%s", run->origin));
-    /* A line of --runs may give its run's seed to groups that it does not choose. */
-    if (orw_config_is_set(seen->config, "sweep.seeds") && !run->chosen)
-        return orw_basis_check(seen->config, run->variant.config, run->origin, seen->labels);
     if ((other = orw_dictionary_get(seen->contents, digest)))
         return orw_error(ORW_ERR_INPUT,
                          "%s: found the run %s a second time, first at %s; expected every run in one group",
@@ -73,12 +69,11 @@ static orw_status check_unread(const orw_config *config, const orw_dictionary *m
     const orw_option *option;
     for (int i = 0; (option = orw_config_option_at(config, i)); i++) {
         const char *key = option->key, *value = orw_config_raw(config, key), *method = orw_method_of_key(key);
-        if (begins_with(key, "run.") && strcmp(value, option->preset) != 0)
+        if (begins_with(key, "run.") && option != orw_group_options && strcmp(value, option->preset) != 0)
             return orw_error(ORW_ERR_INPUT, "%s: found %s, which is for a group to say; expected run.GROUP.%s%s", key,
                              value, key + strlen("run."),
                              strcmp(key, "run.seed") == 0 ? ", or run.seeds for all groups" : "");
-        if (method && orw_config_is_set(config, key) && !orw_dictionary_get(methods, method) &&
-            !orw_sweep_may_hide(config, method))
+        if (method && orw_config_is_set(config, key) && !orw_dictionary_get(methods, method) && orw_has_groups(config))
             return orw_error(ORW_ERR_INPUT, "%s: found %s, but no run is of %s; expected a group with method = %s", key,
                              value, method, method);
     }
@@ -93,7 +88,7 @@ orw_status orw_selection_check(const orw_config *config, bool needs_runs) {
     census seen = {config, names, contents, labels, 0};
     ORW_CALL(orw_groups_each(config, check_run, &seen));
     ORW_CALL(check_unread(config, contents));
-    if (needs_runs && orw_config_has(config, "sweep.seeds") && !orw_dictionary_size(names))
+    if (needs_runs && orw_has_groups(config) && !orw_dictionary_size(names))
         return orw_error(
             ORW_ERR_INPUT,
             "found no run at all; expected a group [run.NAME] with a method and a seed, or --stage rewards");

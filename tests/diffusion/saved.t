@@ -45,7 +45,7 @@ edited $schedule 's/"leading"/"trailing"/' && sed -i 's/DDPMPipeline/DDIMPipelin
 printf 'a red car\na small cat\n' > prompts.txt
 "$orw" condition ./m prompts.txt prompted.h5 --encoder "$ORW_ROOT/tests/texts/fixtures/clip" > /dev/null
 "$BUILD/bin/finetune" "$ORW_ROOT/experiments/finetune/smoke.conf" --quiet --out tuned --set base.init=./prompted.h5 --set data.set=none \
-    --set sweep.only=orw=0 --set run.seeds=1 --set finetune.rounds=1 --set solver.steps=2 > tuned.log 2>&1
+    --set run.orw.alpha=0 --set run.seeds=1 --set finetune.rounds=1 --set solver.steps=2 > tuned.log 2>&1
 "$orw" export-weights tuned/finetune/runs/orw-*/policy.h5 back/ > /dev/null
 cmp m/$schedule back/$schedule && cmp m/model_index.json back/model_index.json
 report $? "a policy has the scheduler and the pipeline of its base model" || cat tuned.log

@@ -7,7 +7,7 @@ no_mpi_daemon
 driver compression data.set
 fails "data.set.*frogs" "a data set that does not exist" "$program" "$config" --set data.set=frogs
 fails "reward.quality.*101" "a JPEG quality above 100" "$program" "$config" --set reward.quality=101
-fails "sweep.orw.*-1" "a negative alpha" "$program" "$config" --set sweep.orw=-1
+fails "run.alpha.*-1" "a negative alpha" "$program" "$config" --set run.orw.alpha=-1
 fails "nowhere" "CIFAR-10 where it is not" "$program" "$config" --set data.set=cifar10 --set data.directory=nowhere --out cifar
 fails "data.directory: found nowhere, where no CIFAR-10 lies" "a folder for CIFAR-10, and sprites in its place" "$program" "$config" --set data.directory=nowhere --out cifar
 fails "quality.images.*1" "one test image" "$program" "$config" --set quality.images=1

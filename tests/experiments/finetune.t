@@ -16,7 +16,7 @@ one() { # one OPTION...: a small run
 "$orw" export --images pictures/ sprites:3:60 2> /dev/null
 own="--set data.set=folder:pictures --set model.multipliers=1,2 --set model.attention_resolutions=4"
 # shellcheck disable=SC2086
-one $own --set "reward=0.5*brightness + 2*jpeg_size" --set sweep.tau=1,3 --out one
+one $own --set "reward=0.5*brightness + 2*jpeg_size" --set run.orw.weight.tau=1,3 --out one
 is $? 0 "a folder and a sum of rewards: $(tail -n 1 one.log)"
 fails "sprites.count: found 9, but the images are of folder:pictures" "a key of other images" "$program" "$config" --set data.set=folder:pictures --set sprites.count=9
 fails "data.directory: found pictures, but" "a folder's place by two keys" "$program" "$config" --set data.set=folder:pictures --set data.directory=pictures
@@ -29,7 +29,7 @@ awk "BEGIN { exit !($(number "$run/run.h5" last sliced_w2) > 0 && $(number "$run
 report $? "distances to the base model's samples and to real images"
 like "$("$orw" export --provenance "$run/run.h5")" "^data.train${tab}folder:pictures sha256" "the data's digest stands in it"
 # shellcheck disable=SC2086
-$ORW_MPIRUN -n 2 "$program" "$config" $tiny $own --set "reward=0.5*brightness + 2*jpeg_size" --set sweep.tau=1,3 --out two > two.log 2>&1
+$ORW_MPIRUN -n 2 "$program" "$config" $tiny $own --set "reward=0.5*brightness + 2*jpeg_size" --set run.orw.weight.tau=1,3 --out two > two.log 2>&1
 is $? 0 "on two ranks: $(tail -n 1 two.log)"
 "$ORW_ROOT/scripts/same-results.sh" one two > /dev/null
 report $? "the same bits"
@@ -275,7 +275,7 @@ mv $run/state.h5 $run/checkpoint.h5
 one $long --set finetune.rounds=52 --set weight.control_limit=local --allow-change --out stable
 is "$? $(grep -c 'goes on at round 51' one.log)" "0 1" "an interrupted run may go on with another one: $(tail -n 1 one.log)"
 # shellcheck disable=SC2086
-one $long --set sweep.only="awm=0.5 seeds=1" --out advantages
+one $long --run own --set run.own.method=awm --set run.own.alpha=0.5 --out advantages
 is "$? $(grep -c 'warning: weight.control_variate' one.log)" "0 0" "nor where weights are advantages"
 found=
 for rounds in 100 101; do
@@ -288,11 +288,11 @@ is "$found" "00 01 " "a long run with the local limit is told that it may not co
 # ---- a law of t for a method that takes its times from the sampler's steps
 found=
 for law in uniform logit_normal; do
-    one --set sweep.only="flow_grpo=0 seeds=1" --set sampler.kind=sde --set sampler.steps=4 --set finetune.rounds=1 --set finetune.time=$law --out law-$law
+    one --run own --set run.own.method=flow_grpo --set sampler.kind=sde --set sampler.steps=4 --set finetune.rounds=1 --set finetune.time=$law --out law-$law
     found="$found $? $(grep -c 'warning: finetune.time = logit_normal does nothing: flow_grpo learns' one.log)"
 done
 is "$found" " 0 0 0 1" "finetune.time that does nothing is warned of"
-one --set sweep.only="flow_grpo=0 seeds=1" --set sampler.kind=sde --set sampler.steps=4 --set finetune.rounds=1 --set finetune.projection=0.5 --out projected
+one --run own --set run.own.method=flow_grpo --set sampler.kind=sde --set sampler.steps=4 --set finetune.rounds=1 --set finetune.projection=0.5 --out projected
 is "$? $(grep -c 'warning: finetune.projection does nothing' one.log)" "0 1" "and so is finetune.projection"
 
 # ---- bad input
@@ -305,12 +305,10 @@ refuse() { # refuse PATTERN NAME OPTION...
 }
 refuse "data.set: none, expected base.init" "neither images nor a model" --set data.set=none
 refuse ".*brightnes.*brightness" "a misspelt reward" --set reward=brightnes
-refuse "sweep.only: 'sft=1': finetune.batch: found 4.*at least 6" "no two samples of a class to compare" \
-    --set data.set=sprites --set sprites.nouns=3 --set model.classes=3 --set sweep.only="sft=1" --set finetune.batch=4 --set parallel.shards=1
-refuse ".*found two runs named awm-clip0.2-alpha0-seed1" "keys of one name in two sections" --set sweep.only="awm=0 finetune.clip=0.2 | awm=0 awm.clip=0.2"
-refuse "sweep.only: found '|', expected METHOD=ALPHAS" "a list of no sweep" --set "sweep.only=|"
-refuse "sweep.only: 'orw=0  orw=1': found orw twice" "a list that stands there twice" --set "sweep.only=orw=0  orw=1"
-refuse ".*found over= behind other keys" "lists that would be forgotten" --set "sweep.only=orw=0 tau=1,3 over=behaviour.refresh=1,2"
+refuse "--set: finetune.batch: found 4.*at least 6" "no two samples of a class to compare" \
+    --set data.set=sprites --set sprites.nouns=3 --set model.classes=3 --run own --set run.own.method=sft --set run.own.alpha=1 --set finetune.batch=4 --set parallel.shards=1
+refuse ".*found two runs named awm-clip0.2-alpha0-seed1" "keys of one name in two sections" \
+    --set run.a.method=awm --set run.a.finetune.clip=0.2 --set run.b.method=awm --set run.b.awm.clip=0.2
 refuse "sampler.window: found 4 of 4 steps" "steps that leave none to the sampler" --set sweep.orw= --set sweep.flow_grpo=0 --set sampler.kind=sde \
     --set sampler.steps=4 --set sampler.window=4
 refuse "solver.kind: ab2 .*shift 3" "steps that the solver cannot take" --set solver.kind=ab2 --set solver.shift=3

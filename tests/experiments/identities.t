@@ -27,7 +27,7 @@ another() {
 
 fixed='^incidental.experiment[.](driver|claims) '
 # What may be incidental, and what a run may know only through its parents' digests: nothing joins them by oversight.
-allowed=' checkpoint.updates checkpoint.rounds checkpoint.seconds checkpoint.keep samples.cache data.directory theory.tests theory.seeds variants.methods
+allowed=' checkpoint.updates checkpoint.rounds checkpoint.seconds checkpoint.keep samples.cache data.directory theory.tests theory.seeds run.seeds
     finetune.call_limit finetune.patience reward.timeout sd3.recompute pretrain.start pretrain.teacher pretrain.guide '
 parents=' model pretrain classifier_a classifier_b class_encoder detector judge dual_encoder preference data sprites prompts lora
     theory points minimiser mixture coupling tilts scenes.seed scenes.count scenes.objects scenes.cubes scenes.noise
@@ -52,7 +52,7 @@ for main in "$ORW_ROOT"/experiments/*/main.c; do
     is "$(comm -12 before after)" "" "$name: and is seen in the identity of all results that it decides"
     is "$(sed -n 's/^incidental.\([^ ]*\) =.*/\1/p' before | while read -r key; do
         case "$allowed" in *[[:space:]]"$key"[[:space:]]*) continue ;; esac
-        case $key in experiment.name | sweep.* | also.* | *.init) ;; *) echo "$key" ;; esac
+        case $key in experiment.name | *.init) ;; *) echo "$key" ;; esac
     done)" "" "$name: only those that are meant to are incidental"
     awk -F '\t' '$1 == "evaluate|finetune" { print $2 }' before > run
     is "$(grep -v '^incidental' before | cut -f 2- | grep -v -x -F -f run | sed 's/ =.*//' | sort -u | while read -r key; do
@@ -92,10 +92,10 @@ exists $result/policies/round-000001.h5 "is made again and keeps the policies"
 is "$(moved)" "$result.replaced-1" "beside the other one, and nothing else is made again"
 once --set policies.every=1 --set raft.keep=0.5
 like "$status $err" "^2 orw: error: raft.keep: .*0.5.*method = raft" "a key that no run reads is refused"
-once --set policies.every=1 --set raft.keep=0.5 --set sweep.raft=
+once --set policies.every=1 --set raft.keep=0.5 --set run.raft.method=raft --run orw
 is "$status $(moved)" "0 $result.replaced-1" "a key that another method reads does not count"
 before=$(find out -name '*.h5' -exec sha256sum {} + | sort)
-once --set policies.every=1 --set raft.keep=0.5 --set sweep.raft= --set checkpoint.rounds=1 --set sweep.seeds=1
+once --set policies.every=1 --set raft.keep=0.5 --set run.raft.method=raft --run orw --set checkpoint.rounds=1 --set run.seeds=1
 is "$(find out -name '*.h5' -exec sha256sum {} + | sort)" "$before" "nor does an incidental one"
 once --set classifier_b.seed=5
 is "$(find out -name '*.replaced-1' | sort | paste -sd ' ' -)" \

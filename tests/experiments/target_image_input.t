@@ -4,14 +4,14 @@
 
 mnist=$ORW_ROOT/data/mnist
 
-driver target_image sweep.orw
+driver target_image run.seeds
 fails "configuration file" "no configuration" "$program"
 fails "nowhere.conf" "a configuration that is not there" "$program" nowhere.conf
 fails "unknown option '--frob'" "an unknown option" "$program" "$config" --frob
 fails "expected a value" "an option without its value" "$program" "$config" --out
 fails "finetune.rouns.*finetune.rounds" "an unknown key, with the nearest one" "$program" "$config" --set finetune.rouns=3
 fails "finetune.rounds.*many" "an ill-typed value" "$program" "$config" --set finetune.rounds=many
-fails "sweep.orw.*-1" "alpha = -1" "$program" "$config" --set sweep.orw=-1
+fails "run.alpha.*-1" "alpha = -1" "$program" "$config" --set run.orw.alpha=-1
 fails "stage.*fintune" "an unknown stage" "$program" "$config" --stage fintune
 fails "finetune.batch.*30.*parallel.shards" "a batch that the shards do not divide, before anything is done" "$program" "$config" \
     --set finetune.batch=30 --out early
@@ -38,7 +38,7 @@ fails "expected a multiple of 64.*dpo.group" "pairs from more samples than there
 fails "adrpo: alpha: found 0" "adrpo without its alpha" "$program" "$config" --set sweep.adrpo=0 --out needs
 fails "found 1, expected at least 2 samples for advantages" "a single sample to compare" "$program" "$config" --set sweep.sft=1 --set finetune.batch=1 \
     --set parallel.shards=1 --set advantage.of=batch --out needs
-fails "sweep.only: .*found 'nft.beta=3' for runs of awm" "a key that would only name the run" "$program" "$config" --set sweep.only="awm=1 nft=0 nft.beta=3" --out needs
+fails "found 'nft.beta=3' for runs of awm" "a key that would only name the run" "$program" "$config" --set run.own.method=awm,nft --set run.own.nft.beta=3 --out needs
 fails "sampler.kind" "steps that nothing leaves to chance" "$program" "$config" --set sweep.flow_grpo=0 --out needs
 [ ! -e needs/target_image/base ]
 report $? "nothing was begun"

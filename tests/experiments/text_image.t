@@ -9,7 +9,7 @@ launcher=$ORW_MPIRUN
 [ -x "$program" ] || skip_all "text_image is not built"
 
 run "$program" --help
-like "$out" "sweep.raft" "--help lists the methods' alphas"
+like "$out" "raft.keep" "--help lists the methods' keys"
 fails "scenes.*3 objects" "three objects" "$program" "$config" --set scenes.objects=3 --out bad
 fails "nowhere/names.tsv" "sprites that are not there" "$program" "$config" --set data.directory=nowhere --out bad
 fails "reward: unknown reward 'beauty', the nearest one is .*preference" "an unknown reward" "$program" "$config" --set reward=beauty --out bad
@@ -23,16 +23,16 @@ fails "prompts.*60 seen.*candidates" "more prompts than candidates" "$program" "
 fails "prompts: none chosen" "no prompts" "$program" "$config" --set prompts.seen=0 --set prompts.held_out=0
 fails "finetune.batch.*4.*5 prompts" "fewer images than prompts" "$program" "$config" --set finetune.batch=4 --set prompts.seen=4 \
     --out bad
-fails "method.*rafft" "an unknown method of variants" "$program" "$config" --set variants.methods=orw,rafft --out bad
+fails "method.*rafft" "an unknown method of a group" "$program" "$config" --set run.lora.method=orw,rafft --out bad
 printf 'a cat on the left of a dgo\n' > wrong.txt
 fails "wrong.txt.*dgo.*dog" "an unknown word in a prompt, with the nearest one" "$program" "$config" --set prompts.file=wrong.txt \
     --out bad
 printf 'a cat\n' > alone.txt
 fails "alone.txt.*two nouns" "a prompt of one object" "$program" "$config" --set prompts.file=alone.txt --out bad
 fails "12 / 4 = 3.*multiple of 9.*3 prompts" "groups that a shard does not hold" "$program" "$config" \
-    --set sweep.only="dpo=1 dpo.group=3" --out bad
+    --run own --set run.own.method=dpo --set run.own.alpha=1 --set run.own.dpo.group=3 --out bad
 fails "found 4.*at least 6.*3 prompts" "no two samples of a prompt to compare" "$program" "$config" \
-    --set sweep.only="sft=1" --set finetune.batch=4 --out bad
+    --run own --set run.own.method=sft --set run.own.alpha=1 --set finetune.batch=4 --out bad
 fails "found 4 for dual_encoder.batch = 12, expected at most 3" "a dual encoder whose shards have too little to compare" "$program" "$config" \
     --set dual_encoder.batch=12 --out bad
 is "$(for profile in "$ORW_ROOT"/experiments/text_image/*.conf; do
@@ -84,11 +84,11 @@ is "$status:$err" "0:" "--complete knows it, without MPI"
 
 # One run alone, which needs its samples cut in another way than the models do.
 before=$(ls one/text_image/runs)
-$program "$config" --out one --set sweep.only="dpo=0.1 dpo.group=2 parallel.shards=1" > alone.log 2>&1
-is "$?:$(ls one/text_image/runs | grep -vxF "$before")" "0:dpo-group2-shards1-alpha0.1-seed1" "sweep.only runs that and nothing beside it"
+$program "$config" --out one --run own --set run.own.method=dpo --set run.own.alpha=0.1 --set run.own.dpo.group=2 --set run.own.parallel.shards=1 > alone.log 2>&1
+is "$?:$(ls one/text_image/runs | grep -vxF "$before")" "0:dpo-group2-shards1-alpha0.1-seed1" "--run runs that and nothing beside it"
 
 # Prompts of one's own, on models that are there.
-only="--set sweep.orw=1 --set sweep.raft= --set sweep.reft= --set sweep.control= --set also.lora= --set also.rewards="
+only="--run orw/alpha1-seed1"
 printf 'a cat on the left of a dog\na banana under an apple\n' > prompts.txt
 # shellcheck disable=SC2086
 $program "$config" $only --set prompts.file=prompts.txt --out one > own.log 2>&1
@@ -99,7 +99,7 @@ like "$(cat own.log)" "prompt 1: a banana underneath an apple" "are taken as the
 # The first candidate is the one that had been chosen; its samples have no reward now.
 mkdir -p mute/text_image
 for model in base detector dual_encoder preference judge; do cp -R one/text_image/$model mute/text_image; done
-$program "$config" --out mute --set sweep.only=orw=1 --set "reward=command:perl $ORW_ROOT/tests/reward/child.pl mute" --set finetune.on_nan=skip > mute.log 2>&1
+$program "$config" --out mute --run orw/alpha1-seed1 --set "reward=command:perl $ORW_ROOT/tests/reward/child.pl mute" --set finetune.on_nan=skip > mute.log 2>&1
 is $? 0 "a reward without a number for one caption"
 mute=$(sed -n 's/^prompt 0: //p' one.log)
 is "$(grep -c "^prompt [0-9]: " mute.log):$(grep -c "^prompt [0-9]: $mute" mute.log)" 3:0 "a prompt without any reward is not taken for the worst one"

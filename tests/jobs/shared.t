@@ -29,10 +29,10 @@ same() {
 
 run "$BUILD/bin/theory" "$ORW_ROOT/experiments/theory/smoke.conf" --runs
 is "$status:$out" "0:" "an experiment without groups has none"
-orw --out beside --set sweep.orw=0 --set sweep.offline= --set sweep.seeds=1 --set finetune.rounds=1 --set "sweep.beside=offline=0 tau=2" > beside.log 2>&1
+orw --out beside --set sweep.orw=0 --set run.seeds=1 --set finetune.rounds=1 --set run.offline.alpha=0 --set run.offline.weight.tau=2 > beside.log 2>&1
 is "$? $(find beside/target_image/runs -name policy.h5 | sort | sed 's,.*runs/,,; s,/.*,,' | tr '\n' ' ')" "0 base offline-tau2-alpha0-seed1 orw-alpha0-seed1 " "both are made"
 
-orw --out over --set sweep.orw=0 --set sweep.offline= --set sweep.seeds=1 --set finetune.rounds=1 --set sweep.over=weight.tau=2,3 > over.log 2>&1
+orw --out over --set sweep.orw=0 --set sweep.offline= --set sweep.seeds=1 --set finetune.rounds=1 --set run.orw.weight.tau=2,3 > over.log 2>&1
 is "$? $(cd over/target_image/runs && echo *)" "0 base orw-tau2-alpha0-seed1 orw-tau3-alpha0-seed1" "each value has a run of its own"
 for tau in 2 3; do
     run "$BUILD/bin/orw" export --provenance over/target_image/runs/orw-tau$tau-alpha0-seed1/policy.h5

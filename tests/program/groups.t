@@ -40,14 +40,12 @@ is "$("$BUILD/bin/orw" export $runs/orw-steps3-alpha0-seed5/run.h5 evaluation | 
 printf '[run]\nseeds = 1\n[run.raft]\nby_request = true\nmethod = raft\n[run.more]\nby_request = true\nmethod = orw\nalpha = 3\n[run.orw]\nmethod = orw\n' > request.conf
 requested() { "$program" request.conf --runs "$@" | sed 's/.*[ =]//' | xargs; }
 is "$(requested)" orw/alpha0-seed1 "groups by request are left out"
-is "$(requested --set sweep.tau=2 --set raft.keep=0.5)" orw/tau2-alpha0-seed1 "also where --set changes all groups"
-is "$(requested --run raft,orw/alpha3-seed1)" "raft/alpha0-seed1 more/alpha3-seed1" "--run names them, and a run also by its method"
-for change in sweep.raft=0 run.raft.alpha=0 run.raft.by_request=false; do
+is "$(requested --set weight.tau=2 --set raft.keep=0.5)" orw/alpha0-seed1 "also where --set changes all groups"
+is "$(requested --run raft,more/alpha3-seed1)" "raft/alpha0-seed1 more/alpha3-seed1" "--run names them"
+for change in run.raft.alpha=0 run.raft.by_request=false; do
     is "$(requested --set $change)" "raft/alpha0-seed1 orw/alpha0-seed1" "--set $change asks for the group"
 done
-is "$(requested --set sweep.orw=3 --run orw/alpha3-seed1)" orw/alpha3-seed1 "an ordinary group may have the same run"
-is "$("$BUILD/bin/target_image" "$ORW_ROOT/experiments/target_image/quick.conf" --runs --run awm --set run.awm.method=awm --set run.seeds=1 | sed 's/.*=//')" \
-    awm/alpha0-seed1 "a group that --set defines takes no alpha from one by request"
+is "$(requested --set run.orw.alpha=3 --run orw/alpha3-seed1)" orw/alpha3-seed1 "an ordinary group may have the same run"
 is "$(requested --set run.raft.by_request=False --set run.more.by_request=TRUE --set run.controls=True --set run.orw.finetune.clamp=True,FALSE)" \
     "$(requested --set run.raft.by_request=false --set run.more.by_request=true --set run.controls=true --set run.orw.finetune.clamp=true,false | grep clamptrue || echo none)" \
     "True and FALSE, as Python and spreadsheets write them, name the same runs"
@@ -70,7 +68,6 @@ a='[run.a]\nmethod = orw'
 refused '[runs.a]\nmethod = orw' "1: found the section .runs.a., expected .run.a."
 refused "$a\nweight.tua = 1" "3: unknown key 'weight.tua', the nearest one is 'weight.tau'"
 refused "$a\ntau = 1" "3: unknown key 'tau', the nearest one is 'weight.tau'"
-refused "$a\nseeds = 1" "3: unknown key 'seeds', the nearest one is 'seed'"
 refused "[run.a]\nalpha = 1" "1: .run.a. has no method"
 refused "$a\n[run.b]" "3: .run.b. has no method"
 refused "[run.a]\nmethod = none" "2: method: found 'none'"
@@ -84,7 +81,7 @@ refused "$a\nmethod = raft" "3: run.a.method is given a second time, first at ba
 refused "$a\n[run.a]" "3: run.a is given a second time"
 refused "$a\nraft.keep = 0.5" "3: found 'raft.keep=0.5' for runs of orw"
 refused "$a\nexperiment.name = b" "3: found experiment.name, which is about the whole experiment"
-refused "$a\nsweep.seeds = 1" "3: found sweep.seeds, which is about the whole experiment"
+refused "$a\nseeds = 1" "3: found seeds, which is about the whole experiment"
 refused "$a\nmodel.channels = [16,32" "3: model.channels: found '.16', expected . at its end"
 refused "$a\nreward = brightness," "3: reward: found '', expected lower-case"
 refused "$a\npretrain.rate = 1e+0" "3: pretrain.rate: found '1e+0', expected lower-case"

@@ -23,7 +23,7 @@ static int run(const char *out, const char *flag, orw_program_body body) {
                                          orw_pretrain_options,
                                          orw_solver_options,
                                          orw_finetune_options,
-                                         ORW_SWEEP_TABLES,
+                                         ORW_GROUP_TABLES,
                                          ORW_METRIC_TABLES,
                                          ORW_REWARD_TABLES,
                                          NULL};

@@ -7,8 +7,8 @@ python3 -c 'import importlib.metadata as m; print(m.version("orw"), *(f for f in
 is "$(cat installed)" "$(sed -n 's/^version: *//p' "$ORW_ROOT/CITATION.cff") orw/py.typed orw/worker/serve.py" "pip has installed it, typed, in the suite's version"
 
 train() { "$BUILD/bin/finetune" "$ORW_ROOT/tests/released/1/tiny.conf" --out results --set finetune.rounds=3 --set evaluate.every=2 "$@" 2> log; }
-train --set sweep.tau=1,2.5 --set pretrain.updates=1
-train --set sweep.tau=1,4 --set pretrain.updates=2 # replaces one run, and leaves one of the earlier base model
+train --set run.orw.weight.tau=1,2.5 --set pretrain.updates=1
+train --set run.orw.weight.tau=1,4 --set pretrain.updates=2 # replaces one run, and leaves one of the earlier base model
 for table in evaluation metrics; do "$BUILD/bin/orw" export results/finetune/runs/orw-tau4-alpha0.5-seed1/run.h5 $table > $table.tsv; done
 { echo 'span,Höhe "m",wood'; seq 30 | awk '{ print 1000 * $1 "," $1 % 7 "," ($1 % 2 ? "oak" : "ash|elm") }'; } > wings.csv
 echo 'def reward(x): return x[:, 0] / 1024' > span.py

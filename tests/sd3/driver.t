@@ -114,7 +114,6 @@ refuse "decoder.h5: lora_[a-z]*: no key of a vae_decoder" "a decoder for a model
 refuse "sd3.prompts: decoder.h5: a vae_decoder found, expected a prompt_table" "a decoder for prompts" sd3.prompts=decoder.h5
 refuse "sd3.decoder: sd3.h5: holds a mmdit, expected a decoder" "a transformer for a decoder" sd3.decoder=sd3.h5
 refuse "sd3.storage = .f16.: expected one of f32|bf16" "another type" sd3.storage=f16
-refuse "sweep.over: found lora.rank, expected a key of fine-tuning" "several ranks: adapters are made once for all runs" sweep.over=lora.rank=1,2
 refuse "lora_rank: 17 found, expected 1 .. 16" "a rank above the width" lora.rank=17
 if grep -q -e -fsanitize "$BUILD/flags"; then
     skip "the address sanitizer cannot start in a limited address space"
