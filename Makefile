@@ -41,7 +41,7 @@ LDFLAGS  += -fsanitize=fuzzer
 endif
 
 # In their order: each may use those before it (scripts/dev/modules.sh).
-MODULES   := base parallel data table tensor model store flow encoder reward method metric space fit scenes search loop program
+MODULES   := base parallel data table tensor model store flow encoder reward method metric space fit scenes sampling loop search program
 KERNELS   := src/tensor/kernels.c
 SOURCES   := $(filter-out $(KERNELS),$(foreach module,$(MODULES),$(wildcard src/$(module)/*.c src/$(module)/*/*.c)))
 OBJECTS   := $(SOURCES:%.c=$(BUILD)/obj/%.o)

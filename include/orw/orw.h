@@ -305,6 +305,7 @@ typedef struct orw_conditions {
     const int *values; /* [count, width] */
 } orw_conditions;
 
+typedef struct orw_source orw_source;
 typedef struct orw_finetune_setup {
     const orw_place *place;
     const orw_network *network;
@@ -322,6 +323,7 @@ typedef struct orw_finetune_setup {
     orw_conditions conditions;
     /* Evaluation of the reference, known already: [orw_evaluation_width(rewards, observer)]; NULL: not known. */
     const double *reference_row;
+    const orw_source *source; /* of the samples that are scored; NULL: the policy draws them */
 } orw_finetune_setup;
 /* Algorithm 1 of the paper: writes run.h5, samples/, policy.h5, checkpoints into the place. Collective. */
 orw_status orw_finetune(const orw_finetune_setup *setup);

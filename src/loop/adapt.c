@@ -1,39 +1,36 @@
 /* adapt.c - tau and alpha that follow targets. Tau is a function of the round's rewards, and alpha of the last row of
  * metrics, which every rank and every checkpoint has. So neither needs state of its own.
  * The control variate also changes here: after finetune.decay_rounds it is at most 1 + alpha. */
-#include "adapt.h"
-
 #include <math.h>
 #include <string.h>
 
-#include "target.h"
+#include "steps.h"
 
 /* 0: tau is fixed. That includes tau = 0, which is how a control goes without reward. But equal weights would leave
  * the whole control variate no gradient, so there a control keeps the weights and gives them to random samples. */
-static double target_ess(const orw_config *config, const orw_method *method) {
+static double target_ess(const orw_loop_settings *settings, const orw_method *method) {
     const bool random = method->control_variate >= 1 && method->limit != ORW_LIMIT_LOCAL;
-    const double share = orw_number_of(config, "weight.target_ess");
+    const double share = settings->weight.target_ess;
     if (method->tau == 0 && !random) return 0;
-    return share == 0 && orw_number_of(config, "weight.best_of") > 0 ? 0.5 : share;
+    return share == 0 && settings->weight.best_of > 0 ? 0.5 : share;
 }
 
-static bool has_targets(const orw_config *config) {
-    return orw_number_of(config, "weight.target_ess") != 0 || orw_number_of(config, "finetune.target_distance") != 0 ||
-           orw_number_of(config, "weight.best_of") != 0;
+static bool has_targets(const orw_loop_settings *settings) {
+    return settings->weight.target_ess != 0 || settings->target_distance != 0 || settings->weight.best_of != 0;
 }
 
 /* On samples of the mean weight W, a refresh multiplies an error of the behaviour policy by b W / (W + alpha). Above 1,
  * the errors grow until some samples are noise. For raw weights W may be large, so only b = 1 is safe. */
 static double limited_control_variate(const orw_finetune_state *state, const orw_method *method) {
-    const orw_config *config = state->setup->place->config;
-    const double rounds = orw_number_of(config, "finetune.decay_rounds");
-    const bool raw = method->normalise == ORW_NORMALISE_NONE && target_ess(config, method) == 0;
+    const orw_loop_settings *settings = &state->settings;
+    const double rounds = settings->decay_rounds;
+    const bool raw = method->normalise == ORW_NORMALISE_NONE && target_ess(settings, method) == 0;
     const bool limited = method->limit != ORW_LIMIT_LOCAL && rounds > 0 && (double)state->round >= rounds;
     return limited ? fmin(method->control_variate, raw ? 1 : 1 + method->alpha) : method->control_variate;
 }
 
 const orw_method *orw_adapted_method(const orw_finetune_state *state) {
-    return has_targets(state->setup->place->config) ? &state->method : state->setup->method;
+    return has_targets(&state->settings) ? &state->method : state->setup->method;
 }
 
 static bool has_tau(const orw_method *method) {
@@ -63,11 +60,12 @@ static orw_status check_ess(double share, const orw_method *method, const orw_pl
         share, method->name);
 }
 
-orw_status orw_adapt_check(const orw_config *config, const orw_method *method, const orw_plan *plan, int groups) {
-    const double distance = orw_number_of(config, "finetune.target_distance");
+orw_status orw_adapt_check(const orw_loop_settings *settings, const orw_method *method, const orw_plan *plan,
+                           int groups) {
+    const double distance = settings->target_distance;
     bool follows = true;
-    ORW_CALL(orw_target_check(config, method));
-    ORW_CALL(check_ess(target_ess(config, method), method, plan, groups));
+    ORW_CALL(orw_target_check(settings, method));
+    ORW_CALL(check_ess(target_ess(settings, method), method, plan, groups));
     if (distance > 0) ORW_CALL(orw_method_follows_alpha(method, &follows));
     if (!follows)
         return orw_error(ORW_ERR_INPUT,
@@ -92,7 +90,7 @@ static double distance_error(const orw_table *metrics, int row, double target) {
 static double next_alpha(const orw_finetune_state *state) {
     const double gain = 0.3, damping = 2, least = 0.1, most = 100; /* the bounds are multiples of the first alpha */
     const double first = state->setup->method->alpha;
-    const double target = orw_number_of(state->setup->place->config, "finetune.target_distance");
+    const double target = state->settings.target_distance;
     if (target == 0 || !(orw_table_get(state->metrics, -1, "alpha") > 0)) return first;
     const double error = distance_error(state->metrics, -1, target);
     const double change = state->metrics->rows > 1 ? error - distance_error(state->metrics, -2, target) : 0;
@@ -115,7 +113,7 @@ static void shuffle_weights(orw_stream stream, int groups, orw_batch *batch) {
 
 static orw_status weigh(orw_finetune_state *state, orw_batch *batch) {
     orw_method *method = &state->method;
-    const double share = target_ess(state->setup->place->config, state->setup->method);
+    const double share = target_ess(&state->settings, state->setup->method);
     memset(batch->logged, 0, sizeof batch->logged);
     if (share == 0 || !has_tau(method)) return orw_weigh_samples(orw_adapted_method(state), batch);
     if (method->normalise == ORW_NORMALISE_NONE) method->normalise = ORW_NORMALISE_MEAN;
@@ -141,11 +139,11 @@ orw_status orw_adapt_and_weigh(orw_finetune_state *state) {
     return state->pairs ? weigh(state, state->pairs) : ORW_OK; /* these are learnt from, so their tau is logged */
 }
 
-void orw_adapt_columns(const orw_config *config, orw_column columns[ORW_ADAPT_COLUMNS]) {
-    if (!has_targets(config)) return;
+void orw_adapt_columns(const orw_loop_settings *settings, orw_column columns[ORW_ADAPT_COLUMNS]) {
+    if (!has_targets(settings)) return;
     columns[0] = (orw_column){"tau", "1/reward", "inverse temperature of the round's weights (weight.target_ess)"};
     columns[1] = (orw_column){"alpha", "", "weight of the W2 term in the round (finetune.target_distance)"};
-    if (orw_number_of(config, "weight.best_of") == 0) return;
+    if (settings->weight.best_of == 0) return;
     columns[0] =
         (orw_column){"tau", "", "exponent of the round's weights F(r)^tau (weight.best_of), mean over prompts"};
     columns[2] = (orw_column){"win_rate", "", "mean F(r): how often the round's samples beat one of the base model"};

@@ -1,35 +1,32 @@
 /* cost.c - what a run and an evaluation cost, by their counts of each kind of step (fit/cost.h). */
-#include "fit/cost.h"
-#include "flow/model_solver.h"
-#include "model/blend.h"
-
-#include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "base/local.h"
-#include "best.h"
+#include "fit/cost.h"
+#include "flow/model_solver.h"
+#include "model/blend.h"
 #include "model/latent.h"
+#include "steps.h"
 
 enum { MOST = 256 }; /* samples that a step is timed on */
 
 /* Noise in place of samples. */
 typedef struct trial {
     const orw_finetune_setup *setup;
-    const orw_config *config;
+    orw_loop_settings settings;
     orw_estimator *estimator;
     orw_sample_set set;
     float *gradient, t[MOST];
     double scores[MOST];
     const orw_reward *reward;
-    orw_pace pace;
 } trial;
 
 static orw_tensor *velocity(const trial *self, orw_tape *tape, float *gradient, int count) {
     const orw_field field = {self->setup->network, self->setup->reference};
     orw_tape_begin(tape, gradient != NULL);
-    return orw_field_guided(&field, orw_config_real(self->config, "solver.guidance"), tape, gradient, count, self->t,
+    return orw_field_guided(&field, self->settings.sampling.guidance, tape, gradient, count, self->t,
                             self->set.batch->x1, self->set.batch->conditions);
 }
 
@@ -91,9 +88,8 @@ static orw_status time_rewards(trial *self, int piece, units *found) {
 /* `shard`: samples that are learnt together; 0: none are. */
 static orw_status time_units(trial *self, int piece, int shard, units *found) {
     const orw_network *network = self->setup->network;
-    const char *name =
-        ORW_FORMAT("%zu %zu %s %s", orw_network_size(network), self->set.batch->D,
-                   orw_config_raw(self->config, "solver.guidance"), orw_config_raw(self->config, "model.precision"));
+    const char *name = ORW_FORMAT("%zu %zu %g %s", orw_network_size(network), self->set.batch->D,
+                                  self->settings.sampling.guidance, self->settings.precision);
     ORW_LOCAL(orw_free) float *gradient = NULL;
     piece = at_most(self, piece), shard = at_most(self, shard);
     ORW_CALL(orw_cost_measure(self->estimator, ORW_FORMAT("forward %s %d", name, piece), forward, self, piece,
@@ -131,12 +127,13 @@ static orw_status time_metrics(trial *self, int count, double *seconds) {
     const orw_observer *observer = self->setup->observer;
     const char *name = ORW_FORMAT("metrics %d %d", observer ? observer->count : 0, count);
     const int many = at_most(self, 64), few = many / 4;
+    const orw_config *config = self->setup->place->config;
     orw_unit_cost all = {0};
     double shorter = 0, longer = 0;
     *seconds = 0;
     if (!observer || few < 2 ||
-        (orw_config_has(self->config, "evaluate.metrics") &&
-         (orw_metrics_has(self->config, "dino") || orw_metrics_has(self->config, "prompts"))))
+        (orw_config_has(config, "evaluate.metrics") &&
+         (orw_metrics_has(config, "dino") || orw_metrics_has(config, "prompts"))))
         return ORW_OK;
     if (!orw_cost_recall(self->estimator, name, &all)) {
         ORW_CALL(observe(self, few, &shorter)); /* with what is done once */
@@ -158,9 +155,9 @@ static double passes_of(const trial *self, const orw_solver *solver) {
            orw_solver_evaluations(solver, network, orw_network_blend_until(network));
 }
 
-static int piece_of(const trial *self, const char *key) {
-    const int shard = orw_config_int(self->config, key) / orw_config_int(self->config, "parallel.shards");
-    const int piece = orw_pace_piece(&self->pace, self->set.batch->D);
+static int piece_of(const trial *self, int batch) {
+    const int shard = batch / self->settings.sampling.shards;
+    const int piece = orw_piece_size(&self->settings.sampling, self->set.batch->D);
     return piece < shard ? piece : shard;
 }
 
@@ -170,12 +167,11 @@ static void add_pieces(const trial *self, int piece, double each) {
 
 /* *bytes: what one holds. */
 static orw_status add_evaluations(trial *self, double times, double trajectories, double *bytes) {
-    const int count = orw_config_int(self->config, "evaluate.count"), piece = piece_of(self, "evaluate.count");
+    const int count = self->settings.evaluate.count, piece = piece_of(self, count);
     const double numbers = (double)(self->set.batch->D + orw_image_size(self->setup));
     units each = {0};
-    orw_solver solver;
+    const orw_solver solver = self->settings.solver;
     double metrics;
-    ORW_CALL(orw_solver_from_config(self->config, &solver));
     ORW_CALL(time_units(self, piece, 0, &each));
     ORW_CALL(time_metrics(self, count, &metrics));
     const double draw = passes_of(self, &solver) * each.forward.seconds;
@@ -193,28 +189,25 @@ static orw_status add_evaluations(trial *self, double times, double trajectories
 static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const orw_finetune_setup *setup = self->setup;
     const orw_method *method = setup->method;
-    const orw_config *config = self->config;
-    const int batch = orw_config_int(config, "finetune.batch"), piece = piece_of(self, "finetune.batch");
-    const int minibatch = (int)orw_number_of(config, "finetune.minibatch"), learnt = minibatch ? minibatch : batch;
-    const int shard = learnt / orw_config_int(config, "parallel.shards");
-    const double rounds = orw_planned_rounds(config);
-    const double updates = orw_keeps_best(method) ? 0 : rounds * orw_config_int(config, "finetune.updates_per_round");
+    const int batch = self->settings.sampling.batch, piece = piece_of(self, batch);
+    const int minibatch = self->settings.minibatch, learnt = minibatch ? minibatch : batch;
+    const int shard = learnt / self->settings.sampling.shards;
+    const double rounds = self->settings.rounds;
+    const double updates = rounds * self->settings.updates_per_round;
     const bool clips =
         orw_method_is_weighted_flow(method) && method->limit == ORW_LIMIT_CLIP && method->control_variate > 0;
-    const bool needs_old = method->control_variate > 0 || !orw_method_is_weighted_flow(method) ||
-                           orw_asks_for(config, "finetune.projection");
+    const bool needs_old =
+        method->control_variate > 0 || !orw_method_is_weighted_flow(method) || self->settings.projection > 0;
     const int fixed = (method->alpha > 0 || clips) + needs_old;
     const bool local = method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0;
     units each = {0};
-    orw_sampler sampler;
-    ORW_CALL(orw_choose_sampler(setup, &sampler));
+    const orw_sampler sampler = self->settings.sampler;
     ORW_CALL(time_units(self, piece, shard, &each));
     const double draw = passes_of(self, &sampler.solver) * each.forward.seconds,
                  score = each.decode.seconds + each.trained;
     const double weigh = 2.0 * method->ratio_points * each.forward.seconds;
-    const int prompts = orw_asks_for(config, "finetune.relabel") ? setup->conditions.count : 1;
-    self->estimator->cost->divided +=
-        rounds * batch * (orw_number_of(config, "finetune.screen") * draw + score + weigh);
+    const int prompts = self->settings.relabel ? setup->conditions.count : 1;
+    self->estimator->cost->divided += rounds * batch * (self->settings.draws * draw + score + weigh);
     self->estimator->cost->uncounted += (rounds * batch * prompts + (local ? updates * learnt : 0)) * each.own[0];
     add_pieces(self, piece, fmax(draw, fmax(score, weigh)));
     const double learn = each.train.seconds + (fixed + orw_network_blend_until(setup->network)) * each.forward.seconds +
@@ -233,22 +226,19 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
 }
 
 static orw_status add_run(trial *self) {
-    const orw_config *config = self->config;
-    const int rounds = orw_planned_rounds(config), every = orw_evaluation_interval(config);
+    const orw_source *source = orw_source_of(self->setup);
+    const int rounds = self->settings.rounds, every = self->settings.evaluate.every;
     const double times = ceil((double)rounds / every) + !self->setup->reference_row;
-    const double apart = fmax(every, orw_number_of(config, "evaluate.trajectory_every"));
+    const double apart = fmax(every, self->settings.evaluate.trajectory_every);
     double bytes;
-    ORW_CALL(add_evaluations(self, times, orw_config_bool(config, "evaluate.trajectory") ? ceil(rounds / apart) : 0,
-                             &bytes));
-    if (orw_budget_calls(config))
-        ORW_CALL(orw_search_add_cost(self->setup->place, orw_scores_budget(self->setup->rewards->scores),
-                                     orw_network_columns(self->setup->network)));
+    ORW_CALL(add_evaluations(self, times, self->settings.evaluate.trajectory ? ceil(rounds / apart) : 0, &bytes));
+    if (source->add_cost) ORW_CALL(source->add_cost(self->setup));
     return add_rounds(self, bytes);
 }
 
 static orw_status add_reference(trial *self) {
     double bytes;
-    ORW_CALL(add_evaluations(self, 1, orw_config_bool(self->config, "evaluate.trajectory"), &bytes));
+    ORW_CALL(add_evaluations(self, 1, self->settings.evaluate.trajectory, &bytes));
     orw_cost_hold(self->estimator, bytes);
     return ORW_OK;
 }
@@ -262,24 +252,13 @@ static void fill(trial *self) {
     for (int i = 0; i < MOST; i++) self->t[i] = 0.5f;
 }
 
-static bool keeps_whole_shards(const orw_place *place) {
-    char path[ORW_PATH];
-    int64_t in_pieces = 0;
-    return orw_place_path(place, ORW_CHECKPOINT, path, sizeof path) == ORW_OK && orw_file_exists(path) &&
-           orw_checkpoint_integer(path, "in_pieces", &in_pieces) == ORW_OK && !in_pieces;
-}
-
-orw_status orw_cost_add_run(const orw_finetune_setup *setup, bool only_evaluated) {
+orw_status orw_cost_add_run(const orw_finetune_setup *setup, const orw_loop_settings *settings, bool only_evaluated) {
     const double numbers = 1 << 20; /* of the trial's samples */
     const int count = (int)fmax(2, fmin(MOST, numbers / (double)orw_image_size(setup)));
-    ORW_LOCAL(orw_config_destroy) orw_config *one_shard = NULL;
-    ORW_CALL(orw_config_derive(setup->place->config, (const char *const[]){"parallel.shards=1", NULL}, &one_shard));
-    orw_finetune_setup alone = *setup;
-    alone.place = &(orw_place){.comm = setup->place->comm, .config = one_shard};
-    trial self = {.setup = setup, .config = setup->place->config, .pace = orw_pace_of(setup->place)};
-    self.estimator = setup->place->estimator;
-    if (!self.pace.piece && keeps_whole_shards(setup->place)) self.pace.piece = INT_MAX;
-    orw_status status = orw_sample_set_open(&alone, NULL, NULL, count, 1, 0, &self.set);
+    orw_runner one_shard = {.settings = &(orw_sampling_settings){.shards = 1}};
+    trial self = {.setup = setup, .settings = *settings, .estimator = setup->place->estimator};
+    orw_migrate_piece(setup->place, &self.settings.sampling);
+    orw_status status = orw_sample_set_open(setup, &one_shard, NULL, count, 1, 0, &self.set);
     if (status == ORW_OK) {
         fill(&self);
         status = only_evaluated ? add_reference(&self) : add_run(&self);

@@ -4,31 +4,29 @@
 #include <string.h>
 
 #include "base/local.h"
-#include "best.h"
-#include "limit.h"
 #include "model/blend.h"
 #include "model/diffusion.h"
-#include "propose.h"
+#include "steps.h"
 
 /* At fresh t and x0 each. */
 static orw_status make_updates(orw_finetune_state *state) {
-    const int first = (int)state->sums.updates, all = state->updates_per_round;
+    const int first = (int)state->sums.updates, all = state->settings.updates_per_round;
     const double began = orw_seconds();
     while (state->sums.updates < all) {
         ORW_CALL(orw_finetune_update(state));
         if (state->sums.updates == all) break;
-        orw_pace_report_progress(&state->pace, "update", began, first, (int)state->sums.updates, all);
-        ORW_CALL(orw_pace_pause(&state->pace));
+        orw_runner_report_progress(&state->runner, "update", began, first, (int)state->sums.updates, all);
+        ORW_CALL(orw_runner_pause(&state->runner));
     }
     return ORW_OK;
 }
 
 static orw_status one_round(orw_finetune_state *state) {
-    ORW_CALL(orw_finetune_draw(state));                                /* x1 ~ q_old */
-    ORW_CALL(orw_finetune_score(state));                               /* r(x1) */
-    ORW_CALL(orw_finetune_weigh(state));                               /* w = F(r) over the global batch */
-    ORW_CALL(state->best ? orw_best_add(state) : make_updates(state)); /* steps on w |v - u|^2 + alpha |v - v_ref|^2 */
-    ORW_CALL(orw_finetune_refresh(state));                             /* v_old <- v */
+    ORW_CALL(orw_finetune_draw(state));    /* x1 ~ q_old */
+    ORW_CALL(orw_finetune_score(state));   /* r(x1) */
+    ORW_CALL(orw_finetune_weigh(state));   /* w = F(r) over the global batch */
+    ORW_CALL(make_updates(state));         /* steps on w |v - u|^2 + alpha |v - v_ref|^2 */
+    ORW_CALL(orw_finetune_refresh(state)); /* v_old <- v */
     return orw_finetune_record(state);
 }
 
@@ -41,50 +39,54 @@ static orw_status stop_if_asked(orw_finetune_state *state) {
 
 /* Where the run stands, if it is time and was not done before. */
 static orw_status evaluate_in_turn(orw_finetune_state *state) {
-    const int every = orw_evaluation_interval(state->setup->place->config);
-    if (state->round % every != 0 && state->round != state->rounds) return ORW_OK;
-    if (orw_table_get(state->evaluation, -1, "round") == (double)state->round) return ORW_OK;
-    const int calls = state->round > 0 ? orw_config_int(state->setup->place->config, "evaluate.count") : 0;
-    ORW_CALL(orw_limit_charge(state, calls));
+    if (state->round % state->settings.evaluate.every != 0 && state->round != state->rounds) return ORW_OK;
+    if (orw_finetune_is_evaluated(state)) return ORW_OK;
+    ORW_CALL(orw_limit_charge(state, state->round > 0 ? state->settings.evaluate.count : 0));
     ORW_CALL(orw_limit_settle(state, orw_finetune_evaluate(state)));
     return state->round < state->rounds ? stop_if_asked(state) : ORW_OK;
 }
 
+static void show_progress(const orw_finetune_state *state, orw_progress *progress) {
+    char note[64];
+    const double unscored = orw_unscored_share(state->setup->rewards, state->batch);
+    snprintf(note, sizeof note, "reward %.3f", orw_table_get(state->metrics, -1, "reward_mean"));
+    if (unscored > 0) orw_append(note, sizeof note, ", %.1f %% unscored", 100 * unscored);
+    progress->total = state->rounds;
+    orw_progress_update(progress, (int)state->round, note);
+}
+
 static orw_status loop(orw_finetune_state *state) {
     orw_progress progress;
-    char note[64], what[256];
+    char what[256];
     snprintf(what, sizeof what, "%s: round", orw_place_name(state->setup->place));
-    if (state->round == 0) orw_finetune_warn_of_settings(state);
+    if (state->round == 0) orw_warn_of_settings(state);
     ORW_CALL(orw_limit_start(state));
     ORW_CALL(evaluate_in_turn(state));
     orw_progress_begin(&progress, what, (int)state->round, state->rounds);
     while (state->round < state->rounds) {
         ORW_CALL(orw_limit_settle(state, one_round(state)));
-        ORW_CALL(state->search ? orw_proposals_plan(state) : orw_limit_plan(state));
+        ORW_CALL(ORW_SOURCE_CALL(state, plan));
+        ORW_CALL(orw_limit_plan(state));
         ORW_CALL(stop_if_asked(state));
         ORW_CALL(evaluate_in_turn(state));
-        ORW_CALL(orw_finetune_save(state));
-        snprintf(note, sizeof note, "reward %.3f", orw_table_get(state->metrics, -1, "reward_mean"));
-        const double unscored = orw_unscored_share(state->setup->rewards, state->batch);
-        if (unscored > 0)
-            snprintf(strchr(note, '\0'), sizeof note - strlen(note), ", %.1f %% unscored", 100 * unscored);
-        progress.total = state->rounds;
-        orw_progress_update(&progress, (int)state->round, note);
+        if (state->round % state->settings.checkpoint_rounds == 0 && state->round != state->rounds)
+            ORW_CALL(orw_finetune_checkpoint(state, false));
+        show_progress(state, &progress);
     }
     orw_progress_end(&progress);
-    return state->search ? orw_proposals_finish(state) : ORW_OK;
+    return state->source->finish ? state->source->finish(state, true) : ORW_OK;
 }
 
-static orw_status run(const orw_finetune_setup *setup) {
+static orw_status run(const orw_finetune_setup *setup, const orw_loop_settings *settings) {
     orw_place_state found;
     orw_finetune_state state;
-    if (setup->place->mode == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, false);
+    if (setup->place->mode == ORW_MODE_ESTIMATE) return orw_cost_add_run(setup, settings, false);
     ORW_CALL(orw_place_inspect(setup->place, "policy.h5", &found));
     if (found == ORW_PLACE_COMPLETE) {
-        orw_finetune_tell_changes(setup->place);
+        orw_warn_of_changes(setup->place, settings);
         return ORW_OK;
     }
-    orw_status status = orw_finetune_open(setup, &state);
+    orw_status status = orw_finetune_open(setup, settings, &state);
     if (status == ORW_OK) status = loop(&state);
     if (status == ORW_OK) orw_partial_remove(setup->place);
     if (status == ORW_OK) status = orw_work_finish(&state.work, "policy.h5", setup->network, state.behaviour.average);
@@ -94,8 +96,7 @@ static orw_status run(const orw_finetune_setup *setup) {
 
 /* *blended stays NULL where the policy's network is the base model's. A base model that is blended already needs no
  * third network: whatever fine-tuning changes in it is damped by the same factor. */
-static orw_status blend(const orw_finetune_setup *setup, orw_network **blended) {
-    const double until = orw_number_of(setup->place->config, "finetune.blend_until");
+static orw_status blend(const orw_finetune_setup *setup, double until, orw_network **blended) {
     const double own = orw_network_blend_until(setup->network);
     if (until == 0 || (float)until == (float)own || !orw_network_is_diffusion(setup->network)) return ORW_OK;
     if (own == 0) return orw_network_blend(setup->network, setup->reference, until, blended);
@@ -107,7 +108,9 @@ static orw_status blend(const orw_finetune_setup *setup, orw_network **blended) 
 orw_status orw_finetune(const orw_finetune_setup *setup) {
     ORW_LOCAL(orw_network_destroy) orw_network *blended = NULL;
     orw_finetune_setup policy = *setup;
-    ORW_CALL(orw_comm_agree(setup->place->comm, blend(setup, &blended)));
+    orw_loop_settings settings;
+    ORW_CALL(orw_comm_agree(setup->place->comm, orw_loop_settings_of_run(setup, &settings)));
+    ORW_CALL(orw_comm_agree(setup->place->comm, blend(setup, settings.blend_until, &blended)));
     if (blended) policy.network = blended;
-    return run(&policy);
+    return run(&policy, &settings);
 }

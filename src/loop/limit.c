@@ -1,17 +1,14 @@
 /* limit.c - counts a run's reward calls before they are made. The count is a file of its own, because a checkpoint
  * would miss the calls that a kill has wasted. */
-#include "limit.h"
-
 #include <string.h>
 #include <sys/param.h>
 
 #include "base/local.h"
-#include "call_limit.h"
-#include "target.h"
+#include "steps.h"
 
 enum { TRIAL = 4 }; /* samples on which a process may try the reward when it starts */
 
-/* The base model's evaluation and the run may be two jobs. Each scores a few pieces twice (pieces.c). */
+/* The base model's evaluation and the run may be two jobs. Each scores a few pieces twice (sampling/score_pieces.c). */
 long orw_calls_planned(const orw_call_schedule *schedule, long rounds) {
     const long evaluations = 1 + (rounds + schedule->evaluate_every - 1) / schedule->evaluate_every;
     const long repeated = MAX(2L * schedule->piece, (long)ORW_MOST_RECHECKED + schedule->piece);
@@ -38,16 +35,10 @@ long orw_calls_to_continue(const orw_call_schedule *schedule, const char *folder
 
 /* ---------------------------------------------------------------- in a run -------------------------------------- */
 
-static long limit_of(const orw_finetune_state *state) {
-    return state->search ? 0 : (long)orw_number_of(state->setup->place->config, "finetune.call_limit");
-}
-
 static orw_call_schedule schedule_of(const orw_finetune_state *state) {
-    const orw_config *config = state->setup->place->config;
-    const int batch = state->batch->plan.batch, count = orw_config_int(config, "evaluate.count");
-    const int piece = orw_reward_piece(state->setup->rewards->part[0].reward, config);
-    return (orw_call_schedule){batch, count, orw_config_int(config, "evaluate.every"),
-                               piece ? piece : MAX(batch, count)};
+    const int batch = state->batch->plan.batch, count = state->settings.evaluate.count;
+    const int piece = orw_reward_piece(state->setup->rewards->part[0].reward, state->setup->place->config);
+    return (orw_call_schedule){batch, count, state->settings.evaluate.every, piece ? piece : MAX(batch, count)};
 }
 
 static orw_status read_count(const orw_finetune_state *state, long *calls) {
@@ -63,10 +54,10 @@ static orw_status write_count(const orw_finetune_state *state, long calls) {
 
 orw_status orw_limit_start(orw_finetune_state *state) {
     long counted;
-    if (limit_of(state)) {
+    if (state->settings.call_limit) {
         const orw_call_schedule schedule = schedule_of(state);
         ORW_CALL(read_count(state, &counted));
-        state->pace.rewards_checked = counted || state->round;
+        state->runner.rewards_checked = counted || state->round;
         ORW_CALL(write_count(state, calls_after_start(&schedule, counted, state->round)));
     }
     return state->round > 0 && state->sums.updates == 0 ? orw_limit_plan(state) : ORW_OK;
@@ -74,7 +65,7 @@ orw_status orw_limit_start(orw_finetune_state *state) {
 
 orw_status orw_limit_charge(orw_finetune_state *state, int calls) {
     long before;
-    if (!limit_of(state)) return ORW_OK;
+    if (!state->settings.call_limit) return ORW_OK;
     ORW_CALL(read_count(state, &before));
     ORW_CALL(write_count(state, before + calls));
     state->charged = calls;
@@ -84,7 +75,7 @@ orw_status orw_limit_charge(orw_finetune_state *state, int calls) {
 /* A step that a signal stops keeps its scores, and is charged when it resumes. One whose reward fails is charged for
  * the samples that the reward got. */
 orw_status orw_limit_settle(orw_finetune_state *state, orw_status status) {
-    const long refund = status == ORW_STOPPED ? state->charged : MIN(state->charged, state->pace.unsent);
+    const long refund = status == ORW_STOPPED ? state->charged : MIN(state->charged, state->runner.unsent);
     long calls;
     state->charged = 0;
     if (refund == 0) return status;
@@ -93,14 +84,10 @@ orw_status orw_limit_settle(orw_finetune_state *state, orw_status status) {
     return status;
 }
 
-static bool is_evaluated(const orw_finetune_state *state) {
-    return orw_table_get(state->evaluation, -1, "round") == (double)state->round;
-}
-
 /* The run can be continued when `key` is 0, or at least `needed`. */
 static orw_status end_here(orw_finetune_state *state, const char *key, long needed) {
     state->rounds = (int)state->round;
-    state->evaluation->rows -= is_evaluated(state); /* only the last evaluation writes its samples */
+    state->evaluation->rows -= orw_finetune_is_evaluated(state); /* only the last evaluation writes its samples */
     state->work.keep = true;
     return orw_comm_agree(state->comm,
                           orw_dictionary_set(state->work.about, "continues_with", "%s = %ld", key, needed));
@@ -114,14 +101,14 @@ orw_status orw_limit_plan(orw_finetune_state *state) {
                 state->setup->place->directory, (long long)state->round, state->rounds);
         return end_here(state, "finetune.patience", (long)state->round / 2 + 1);
     }
-    if (!limit_of(state)) return ORW_OK;
+    if (!state->settings.call_limit) return ORW_OK;
     const orw_call_schedule schedule = schedule_of(state);
-    const long evaluations = 1 + (state->round % schedule.evaluate_every == 0 && !is_evaluated(state));
+    const long evaluations = 1 + (state->round % schedule.evaluate_every == 0 && !orw_finetune_is_evaluated(state));
     ORW_CALL(read_count(state, &calls));
-    if (calls + schedule.batch + evaluations * schedule.evaluate_count <= limit_of(state)) return ORW_OK;
+    if (calls + schedule.batch + evaluations * schedule.evaluate_count <= state->settings.call_limit) return ORW_OK;
     const long needed = calls + TRIAL + schedule.batch + 2L * schedule.evaluate_count;
-    orw_log("%s: ends after %lld of %d rounds, because another would exceed %ld reward calls (finetune.call_limit); "
+    orw_log("%s: ends after %lld of %d rounds, because another would exceed %d reward calls (finetune.call_limit); "
             "continuing needs at least %ld",
-            state->setup->place->directory, (long long)state->round, state->rounds, limit_of(state), needed);
+            state->setup->place->directory, (long long)state->round, state->rounds, state->settings.call_limit, needed);
     return end_here(state, "finetune.call_limit", needed);
 }

@@ -1,20 +1,17 @@
 /* minibatch.c - importance sampling of the round's loss. Where few samples have most of the weight, the others cost a
  * backward pass each and teach next to nothing; chosen by weight, a few give the same gradient in expectation. */
-#include "minibatch.h"
-
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "adapt.h"
-#include "best.h"
+#include "steps.h"
 
 struct orw_minibatch {
     int count, per_shard;
-    bool replays;  /* the search chooses, among all that it has scored */
-    int *chosen;   /* [count], entries of the pool */
-    float *factor; /* [count] */
-    /* One shard's lesson. */
+    const float *replayed; /* [*, D], the source's; NULL: the pool is the round's batch */
+    int *chosen;           /* [count], entries of the pool */
+    float *factor;         /* [count] */
+    /* One shard's part. */
     int *sample, *conditions;
     float *x1, *weight, *common_weight;
 };
@@ -52,7 +49,10 @@ static bool has_unit_weight(const orw_method *method) {
     return method->loss == orw_method_nft.loss || method->loss == orw_method_ram.loss;
 }
 
-static orw_status check(const orw_method *method, const orw_plan *plan, int count, bool replays) {
+orw_status orw_minibatch_check(const orw_loop_settings *settings, const orw_method *method, const orw_plan *plan) {
+    const int count = settings->minibatch;
+    const bool replays = settings->replays;
+    if (count == 0) return ORW_OK;
     if (!orw_method_is_weighted_flow(method) && (replays || !has_unit_weight(method)))
         return orw_error(ORW_ERR_INPUT,
                          "finetune.minibatch: found %d with the method %s; expected 0, or a method with the "
@@ -70,32 +70,9 @@ static orw_status check(const orw_method *method, const orw_plan *plan, int coun
                      count, plan->shards, plan->batch);
 }
 
-static int size_asked(const orw_config *config) {
-    if (orw_asks_for(config, "finetune.minibatch")) return orw_config_int(config, "finetune.minibatch");
-    return orw_asks_for(config, "finetune.replay") ? orw_config_int(config, "finetune.batch") : 0;
-}
-
-static orw_status check_decay(const orw_config *config) {
-    if (!orw_asks_for(config, "finetune.decay_rounds") || orw_config_real(config, "finetune.final_share") > 0)
-        return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "finetune.final_share: found 0 with finetune.decay_rounds, after which nothing "
-                                    "would be learnt; expected a share above 0");
-}
-
-orw_status orw_minibatch_fits(const orw_config *config, const orw_method *method, const orw_plan *plan, int prompts) {
-    const int count = size_asked(config);
-    ORW_CALL(orw_adapt_check(config, method, plan,
-                             prompts > 0 ? prompts : 1)); /* programs check all of the loop's keys by this function */
-    ORW_CALL(check_decay(config));
-    ORW_CALL(orw_best_check(config, method));
-    ORW_CALL(orw_search_check(config, method));
-    if (count) ORW_CALL(check(method, plan, count, orw_asks_for(config, "finetune.replay")));
-    return orw_asks_for(config, "finetune.relabel") ? orw_relabel_fits(method, plan, count, prompts) : ORW_OK;
-}
-
 orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch **minibatch) {
     const orw_batch *batch = state->batch;
-    const int count = size_asked(state->setup->place->config);
+    const int count = state->settings.minibatch;
     *minibatch = NULL;
     if (count == 0) return ORW_OK;
     const size_t part = (size_t)(count / batch->plan.shards);
@@ -103,7 +80,6 @@ orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch *
     if (made)
         *made = (orw_minibatch){.count = count,
                                 .per_shard = (int)part,
-                                .replays = orw_number_of(state->setup->place->config, "finetune.replay") > 0,
                                 .chosen = calloc((size_t)count, sizeof(int)),
                                 .factor = calloc((size_t)count, sizeof(float)),
                                 .sample = calloc(part, sizeof(int)),
@@ -132,10 +108,6 @@ void orw_minibatch_destroy(orw_minibatch **minibatch) {
     *minibatch = NULL;
 }
 
-int orw_minibatch_size(const orw_minibatch *minibatch) {
-    return minibatch->count;
-}
-
 static const orw_batch *pool_of(const orw_finetune_state *state) {
     return state->pairs ? state->pairs : state->batch;
 }
@@ -143,8 +115,9 @@ static const orw_batch *pool_of(const orw_finetune_state *state) {
 void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state) {
     const orw_batch *pool = pool_of(state);
     orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)state->optimiser->step, 0);
-    if (minibatch->replays) {
-        orw_search_replay(state->search, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen);
+    if (state->settings.replays) {
+        minibatch->replayed =
+            state->source->replay(state->source_data, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen);
         for (int k = 0; k < minibatch->count; k++)
             minibatch->factor[k] = (float)pool->plan.batch / (float)minibatch->count;
         return;
@@ -158,12 +131,13 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
 }
 
 /* The weights decided the draw, so all that were drawn count alike. */
-static void copy_from_search(orw_minibatch *minibatch, const orw_finetune_state *state, int first) {
+static void copy_replayed(orw_minibatch *minibatch, const orw_finetune_state *state, int first) {
     const size_t D = state->batch->D;
     for (int k = 0; k < minibatch->per_shard; k++) {
         minibatch->sample[k] = minibatch->chosen[first + k];
         minibatch->weight[k] = minibatch->factor[first + k];
-        memcpy(minibatch->x1 + (size_t)k * D, orw_search_x(state->search, minibatch->sample[k]), D * sizeof(float));
+        memcpy(minibatch->x1 + (size_t)k * D, minibatch->replayed + (size_t)minibatch->sample[k] * D,
+               D * sizeof(float));
     }
 }
 
@@ -185,18 +159,18 @@ static void copy_from_round(orw_minibatch *minibatch, const orw_finetune_state *
     }
 }
 
-orw_lesson orw_minibatch_lesson(orw_minibatch *minibatch, const orw_finetune_state *state, int shard) {
+orw_train_batch orw_minibatch_shard(orw_minibatch *minibatch, const orw_finetune_state *state, int shard) {
     const int first = shard * minibatch->per_shard;
-    if (minibatch->replays)
-        copy_from_search(minibatch, state, first);
+    if (minibatch->replayed)
+        copy_replayed(minibatch, state, first);
     else
         copy_from_round(minibatch, state, first);
-    return (orw_lesson){.count = minibatch->per_shard,
-                        .first = first,
-                        .sample = minibatch->sample,
-                        .x1 = minibatch->x1,
-                        .conditions = state->batch->conditions ? minibatch->conditions : NULL,
-                        .weight = minibatch->weight,
-                        .common_weight = minibatch->common_weight,
-                        .factor = minibatch->factor + first};
+    return (orw_train_batch){.count = minibatch->per_shard,
+                             .first = first,
+                             .sample = minibatch->sample,
+                             .x1 = minibatch->x1,
+                             .conditions = state->batch->conditions ? minibatch->conditions : NULL,
+                             .weight = minibatch->weight,
+                             .common_weight = minibatch->common_weight,
+                             .factor = minibatch->factor + first};
 }

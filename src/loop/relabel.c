@@ -4,9 +4,9 @@
 #include <math.h>
 #include <string.h>
 
-#include "finetune.h"
+#include "steps.h"
 
-orw_status orw_relabel_fits(const orw_method *method, const orw_plan *plan, int minibatch, int prompts) {
+orw_status orw_relabel_check(const orw_method *method, const orw_plan *plan, int minibatch, int prompts) {
     const char *const key = "finetune.relabel: found true";
     if (prompts < 2)
         return orw_error(ORW_ERR_INPUT, "%s, expected false, or a model with two or more prompts or classes", key);

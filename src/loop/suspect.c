@@ -3,7 +3,7 @@
 #include <math.h>
 #include <string.h>
 
-#include "finetune.h"
+#include "evaluate.h"
 
 /* A mean with its standard error. */
 typedef struct level {

@@ -4,23 +4,16 @@
  * tau is chosen by feedback: it brings the weighted mean of log F to -1/N, and is negative beyond the target.
  * The loop favours what the network draws reliably, and so loses diversity with each refresh. Under weight.base_ess it
  * therefore refreshes only where the base model's own samples cannot be weighted to the target. */
-#include "target.h"
-
 #include <math.h>
 #include <stdlib.h>
 #include <sys/param.h>
 
 #include "base/local.h"
+#include "steps.h"
 
-static double best_of(const orw_finetune_state *state) {
-    return orw_number_of(state->setup->place->config, "weight.best_of");
-}
-
-orw_status orw_target_check(const orw_config *config, const orw_method *method) {
-    const double n = orw_number_of(config, "weight.best_of");
+orw_status orw_target_check(const orw_loop_settings *settings, const orw_method *method) {
+    const double n = settings->weight.best_of;
     if (n == 0) return ORW_OK;
-    if (orw_budget_calls(config))
-        return orw_error(ORW_ERR_INPUT, "weight.best_of: found %g, expected 0 in a search (finetune.calls)", n);
     if (method->weigh != orw_method_orw.weigh)
         return orw_error(ORW_ERR_INPUT, "weight.best_of: found %g, expected 0 with the method %s, or the method orw", n,
                          method->name);
@@ -39,7 +32,9 @@ orw_status orw_target_open(orw_finetune_state *state) {
         [PROMPT] = {"prompt", "", "number of its class or prompt; 0 without any"},
         [REWARD] = {"reward", "reward", "-inf: it has no score, and ranks last; NaN: it is left out"},
         ORW_COLUMNS_END};
-    return best_of(state) == 0 ? ORW_OK : orw_work_table(&state->work, "base_rewards", columns, &state->base_rewards);
+    return state->settings.weight.best_of == 0
+               ? ORW_OK
+               : orw_work_table(&state->work, "base_rewards", columns, &state->base_rewards);
 }
 
 /* finetune.on_nan = worst gives a failure its batch's lowest reward, which the base model would find a good one. */
@@ -54,8 +49,9 @@ static int prompt_of(const orw_batch *batch, int i) {
 
 /* With fewer than N samples of a prompt, not even the best of them would meet the target. */
 static bool is_short_of_samples(const orw_finetune_state *state) {
-    const double asked = orw_number_of(state->setup->place->config, "weight.base_samples");
-    return (double)state->base_rewards->rows < fmax(asked, best_of(state) * state->batch->groups);
+    const double asked = state->settings.weight.base_samples;
+    return (double)state->base_rewards->rows <
+           fmax(asked, (double)state->settings.weight.best_of * state->batch->groups);
 }
 
 /* Over `count` rounds, the last of which is `skipped` before the newest. */
@@ -67,7 +63,7 @@ static double recent_mean(const orw_table *metrics, const char *column, int skip
 
 double orw_target_base_ess(const orw_finetune_state *state) {
     if (!state->base_rewards || state->behaviour.moved) return 0;
-    return orw_number_of(state->setup->place->config, "weight.base_ess");
+    return state->settings.weight.base_ess;
 }
 
 bool orw_target_needs_base(const orw_finetune_state *state) {
@@ -152,7 +148,7 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
         orw_target_base_ess(state) > 0; /* there F is uniform under every prompt, so one tau fits all */
     if (on_base) share = orw_target_base_ess(state);
     const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups && !on_base ? batch->groups : 1;
-    const double n = best_of(state);
+    const double n = state->settings.weight.best_of;
     ORW_LOCAL(orw_free) double *log_f = calloc((size_t)size, sizeof *log_f);
     if (!log_f) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
     state->target.win_rate = state->target.short_share = batch->tau = 0;
@@ -176,11 +172,10 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
 /* A run that ended at a high learning rate would keep the optimiser's noise, so the decay comes first. */
 bool orw_target_is_at_rest(const orw_finetune_state *state) {
     const double progress = 0.05; /* of the share of comparisons that are still lost */
-    const orw_config *config = state->setup->place->config;
     const orw_table *metrics = state->metrics;
-    const int patience = (int)orw_number_of(config, "finetune.patience");
+    const int patience = state->settings.patience;
     if (!state->base_rewards || patience == 0) return false;
-    if (state->round < MAX(2L * patience, (long)orw_number_of(config, "finetune.decay_rounds"))) return false;
+    if (state->round < MAX(2L * patience, state->settings.decay_rounds)) return false;
     const double now = recent_mean(metrics, "win_rate", 0, patience);
     const double before = recent_mean(metrics, "win_rate", patience, patience);
     return recent_mean(metrics, "short", 0, patience) < 0.5 && now - before < progress * (1 - before);

@@ -4,11 +4,8 @@
 #include <math.h>
 #include <string.h>
 
-#include "adapt.h"
 #include "base/local.h"
-#include "baseline.h"
-#include "minibatch.h"
-#include "target.h"
+#include "steps.h"
 
 typedef struct round_context {
     orw_finetune_state *state;
@@ -16,28 +13,28 @@ typedef struct round_context {
 } round_context;
 
 /* The shard's own samples. */
-static orw_lesson whole_shard(const orw_batch *batch, int first, int count) {
+static orw_train_batch whole_shard(const orw_batch *batch, int first, int count) {
     const int local = first - batch->start;
-    return (orw_lesson){.count = count,
-                        .first = first,
-                        .x1 = batch->x1 + (size_t)local * batch->D,
-                        .conditions = orw_batch_conditions(batch, local),
-                        .rollout = orw_batch_rollout(batch, local),
-                        .weight = batch->weight + first,
-                        .common_weight = batch->common_weight + first,
-                        .left_out = batch->left_out_count ? batch->left_out + first : NULL};
+    return (orw_train_batch){.count = count,
+                             .first = first,
+                             .x1 = batch->x1 + (size_t)local * batch->D,
+                             .conditions = orw_batch_conditions(batch, local),
+                             .rollout = orw_batch_rollout(batch, local),
+                             .weight = batch->weight + first,
+                             .common_weight = batch->common_weight + first,
+                             .left_out = batch->left_out_count ? batch->left_out + first : NULL};
 }
 
-static orw_lesson scaled(const orw_finetune_state *state, orw_lesson lesson) {
-    float *weight = state->scaled, *factor = weight + lesson.count;
-    if (state->loss_scale == 1) return lesson;
-    for (int i = 0; i < lesson.count; i++) {
-        weight[i] = state->loss_scale * lesson.weight[i];
-        factor[i] = state->loss_scale * (lesson.factor ? lesson.factor[i] : 1);
+static orw_train_batch scaled(const orw_finetune_state *state, orw_train_batch shard) {
+    float *weight = state->scaled, *factor = weight + shard.count;
+    if (state->loss_scale == 1) return shard;
+    for (int i = 0; i < shard.count; i++) {
+        weight[i] = state->loss_scale * shard.weight[i];
+        factor[i] = state->loss_scale * (shard.factor ? shard.factor[i] : 1);
     }
-    lesson.weight = weight;
-    lesson.factor = factor;
-    return lesson;
+    shard.weight = weight;
+    shard.factor = factor;
+    return shard;
 }
 
 /* ---------------------------------------------------------------- losses ---------------------------------------- */
@@ -52,13 +49,13 @@ static bool spoils(orw_terms *terms, int i) {
     return !isfinite(terms->weight[i] * e / (float)terms->D);
 }
 
-static orw_status refuse_loss(const round_context *now, const orw_lesson *lesson, orw_terms *terms, double loss) {
-    const int first = lesson->first;
+static orw_status refuse_loss(const round_context *now, const orw_train_batch *shard, orw_terms *terms, double loss) {
+    const int first = shard->first;
     char which[64];
     int i = 0;
     while (i < terms->count && !spoils(terms, i)) i++;
     if (i < terms->count)
-        snprintf(which, sizeof which, "sample %d", lesson->sample ? lesson->sample[i] : first + i);
+        snprintf(which, sizeof which, "sample %d", shard->sample ? shard->sample[i] : first + i);
     else /* what the method adds, not the sample's own error */
         snprintf(which, sizeof which, "one of samples %d to %d", first, first + terms->count - 1);
     return orw_error(ORW_ERR_NUMERIC, "round %d, update %lld, %s, seed %llu: the loss is %g; expected a finite number",
@@ -73,26 +70,27 @@ static int blame_samples(orw_terms *terms, uint8_t *blamed) {
 }
 
 /* The method's loss on one shard at fresh t and x0; `out` marks samples that are left out, NULL: none. */
-static orw_tensor *loss_of(const round_context *now, const orw_lesson *lesson, orw_terms *terms, const uint8_t *out) {
+static orw_tensor *loss_of(const round_context *now, const orw_train_batch *shard, orw_terms *terms,
+                           const uint8_t *out) {
     const orw_finetune_setup *setup = now->state->setup;
-    if (!orw_terms_draw(terms, setup->seed, now->update, lesson->first, lesson->x1, lesson->rollout)) return NULL;
+    if (!orw_terms_draw(terms, setup->seed, now->update, shard->first, shard->x1, shard->rollout)) return NULL;
     if (out && !orw_terms_leave_out(terms, out)) return NULL;
     return orw_method_loss(orw_adapted_method(now->state), terms);
 }
 
 /* Once more where the loss is not finite and may be skipped: without the samples that spoil it, be they all of the
  * shard. */
-static orw_tensor *loss_without(const round_context *now, const orw_lesson *lesson, const orw_terms *fresh,
+static orw_tensor *loss_without(const round_context *now, const orw_train_batch *shard, const orw_terms *fresh,
                                 orw_terms *terms) {
     uint8_t *out = now->state->out;
     int before = 0, after = blame_samples(terms, out);
-    for (int i = 0; lesson->left_out && i < terms->count; i++) before += lesson->left_out[i];
+    for (int i = 0; shard->left_out && i < terms->count; i++) before += shard->left_out[i];
     if (after == before) return NULL;
     memset(terms->report, 0, ORW_REPORT_SLOTS * sizeof(float));
     terms->report[ORW_REPORT_LEFT_OUT] = (float)(after - before);
     orw_tape_begin(terms->tape, true);
     *terms = *fresh;
-    return loss_of(now, lesson, terms, out);
+    return loss_of(now, shard, terms, out);
 }
 
 static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, int first, int count, float *report) {
@@ -100,8 +98,8 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
     orw_finetune_state *state = now->state;
     const orw_finetune_setup *setup = state->setup;
     const orw_batch *batch = state->batch;
-    const orw_lesson lesson =
-        scaled(state, state->minibatch ? orw_minibatch_lesson(state->minibatch, state, first / count)
+    const orw_train_batch shard =
+        scaled(state, state->minibatch ? orw_minibatch_shard(state->minibatch, state, first / count)
                                        : whole_shard(batch, first, count));
     const orw_terms fresh = {
         .tape = tape,
@@ -111,31 +109,31 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
         .behaviour = state->behaviour.moved ? state->behaviour.field.values : setup->reference,
         .reference = setup->reference,
         .gradient = gradient,
-        .time = &state->time,
-        .most_gain = orw_config_real(setup->place->config, "finetune.gain"),
-        .projection = orw_number_of(setup->place->config, "finetune.projection"),
+        .time = &state->settings.time,
+        .most_gain = state->settings.gain,
+        .projection = state->settings.projection,
         .point = setup->method->point,
         .groups = batch->groups,
         .group = setup->method->group,
-        .count = lesson.count,
+        .count = shard.count,
         .D = batch->D,
-        .conditions = lesson.conditions,
-        .guidance = state->sampler.solver.guidance,
-        .solver = &state->sampler.solver,
-        .weight = lesson.weight,
-        .present = lesson.factor,
-        .common_weight = lesson.common_weight,
-        .baseline = {setup->method->limit == ORW_LIMIT_LOCAL ? orw_baseline_at : NULL, &state->baseline},
-        .first = lesson.first,
+        .conditions = shard.conditions,
+        .guidance = state->settings.sampler.solver.guidance,
+        .solver = &state->settings.sampler.solver,
+        .weight = shard.weight,
+        .present = shard.factor,
+        .common_weight = shard.common_weight,
+        .baseline = {setup->method->limit == ORW_LIMIT_LOCAL ? orw_local_variate_at : NULL, &state->variate},
+        .first = shard.first,
         .report = report};
     orw_terms terms = fresh;
-    orw_tensor *loss = loss_of(now, &lesson, &terms, lesson.left_out);
+    orw_tensor *loss = loss_of(now, &shard, &terms, shard.left_out);
     if (!loss || isfinite(loss->data[0])) return loss; /* cppcheck-suppress returnDanglingLifetime ; on the tape */
     double found = (double)loss->data[0];
-    loss = orw_skips(setup->place->config) ? loss_without(now, &lesson, &fresh, &terms) : NULL;
+    loss = state->settings.sampling.on_nan != ORW_NAN_STOP ? loss_without(now, &shard, &fresh, &terms) : NULL;
     if (loss && isfinite(loss->data[0])) return loss;
     if (orw_tape_status(tape) != ORW_OK) return NULL;
-    refuse_loss(now, &lesson, &terms, found);
+    refuse_loss(now, &shard, &terms, found);
     return orw_tape_fail(tape, ORW_ERR_NUMERIC, "%s", orw_error_text());
 }
 
@@ -154,12 +152,11 @@ static orw_status blame_weights(const orw_finetune_state *state, orw_status stat
 /* The optimiser has the cosine decay, and this is the polynomial decay that may follow it. The control variate's errors
  * grow with the sum of the learning rates, which 1 / step^2 bounds and 1 / step would not. */
 static void decay_further(orw_finetune_state *state) {
-    const orw_config *config = state->setup->place->config;
     orw_optimiser *optimiser = state->optimiser;
-    const int64_t decay = (int64_t)orw_number_of(config, "finetune.decay_rounds") * state->updates_per_round;
+    const int64_t decay = (int64_t)state->settings.decay_rounds * state->settings.updates_per_round;
     if (decay == 0 || optimiser->step <= decay) return;
     const double ratio = (double)decay / (double)optimiser->step;
-    optimiser->rate = orw_config_real(config, "finetune.rate") * ratio * ratio;
+    optimiser->rate = state->settings.rate * ratio * ratio;
 }
 
 /* One gradient step with fresh t and x0, summed over shards in the fixed order. */
@@ -168,7 +165,7 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
     round_context context = {state, state->optimiser->step};
     double reduced = state->trainer.exchange_seconds;
     const int present = orw_batch_present(state->batch);
-    const int learnt = state->minibatch ? orw_minibatch_size(state->minibatch) : present;
+    const int learnt = state->minibatch ? state->settings.minibatch : present;
     if (state->minibatch) orw_minibatch_choose(state->minibatch, state);
     ORW_CALL(blame_weights(state, orw_trainer_gradient(&state->trainer, shard_loss, &context)));
     const double left_out = round((double)report[ORW_REPORT_LEFT_OUT] * state->batch->plan.batch);
@@ -178,8 +175,8 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
                          state->batch->round, (long long)state->optimiser->step,
                          (unsigned long long)state->setup->seed);
     decay_further(state);
-    ORW_CALL(blame_weights(state, orw_trainer_step(&state->trainer, state->behaviour.decay)));
-    orw_baseline_learn(&state->baseline, report + ORW_REPORT_BASELINE);
+    ORW_CALL(blame_weights(state, orw_trainer_step(&state->trainer, state->settings.behaviour.ema)));
+    orw_local_variate_learn(&state->variate, report + ORW_REPORT_BASELINE);
     state->sums.updates++;
     state->sums.left_out += left_out;
     /* The engine divides by the whole batch, a mean by those that count. */
@@ -201,10 +198,11 @@ orw_status orw_finetune_update(orw_finetune_state *state) {
 orw_status orw_finetune_refresh(orw_finetune_state *state) {
     orw_behaviour *behaviour = &state->behaviour;
     size_t P = orw_network_size(state->setup->network);
+    const int every = state->settings.behaviour.refresh;
     int64_t after = state->optimiser->step, before = after - state->sums.updates;
     ORW_CALL(orw_trainer_gather_average(&state->trainer));
     if (orw_target_needs_base(state)) return ORW_OK;
-    if (!behaviour->online || after / behaviour->refresh == before / behaviour->refresh) return ORW_OK;
+    if (!state->setup->method->online || after / every == before / every) return ORW_OK;
     ORW_CALL(orw_replica_assign(&behaviour->weights, behaviour->average));
     behaviour->moved = memcmp(behaviour->field.values, state->setup->reference, P * sizeof(float)) != 0;
     return ORW_OK;

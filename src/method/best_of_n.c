@@ -1,5 +1,6 @@
 /* best_of_n.c - the baseline without training: the best of the base model's samples, at equally many reward calls. The
- * loop keeps them in place of making updates (src/loop/best.c), so weights and loss are only there to be logged. */
+ * loop keeps them in place of making updates (src/loop/best_of_n.c), so weights and loss are only there to be logged.
+ */
 #include "methods.h"
 
 const orw_option orw_best_of_n_options[] = {{.key = NULL}};

@@ -129,6 +129,10 @@ orw_status orw_method_settle(const char *name, orw_config *config);
 /* Has a batch cut like this, in so many groups of equal prompt, what the method needs? ORW_ERR_INPUT says what to set.
  */
 orw_status orw_method_fits(const orw_method *method, const orw_plan *plan, int groups);
+/* The method's `weigh`, which gives samples that are left out no weight; then what a control variate takes out of each
+ * weight, batch->common_weight. Not collective. */
+orw_status orw_weigh_samples(const orw_method *method, orw_batch *batch);
+void orw_take_common(const orw_method *method, orw_batch *batch);
 /* Is its loss the sum of w |v - u|^2 and alpha |v - v_ref|^2, with or without the control variate? */
 bool orw_method_is_weighted_flow(const orw_method *method);
 int orw_method_column_count(const orw_method *method);

@@ -4,7 +4,7 @@
  *
  * A round multiplies q by w, so log(q / p_ref) becomes (1 - tau beta) log(q / p_ref) + tau r: for tau beta < 2 it tends
  * to r / beta, the fixed tilt p_ref exp(r / beta) that maximises E r - beta KL(q, p_ref) (as in Peters and Schaal 2007;
- * Rafailov et al. 2023). The ratio is estimated from flow-matching errors (src/loop/ratio.c). beta = 0 is ORW. */
+ * Rafailov et al. 2023). The ratio is estimated from flow-matching errors (src/sampling/ratio.c). beta = 0 is ORW. */
 #include <math.h>
 #include <stdlib.h>
 

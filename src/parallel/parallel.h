@@ -52,7 +52,8 @@ typedef struct orw_plan {
     int batch, shards, per_shard;
     int first, last;
 } orw_plan;
-/* ORW_ERR_INPUT unless shards divides batch. Ranks beyond the number of shards own none. Not collective. */
+/* ORW_ERR_INPUT unless shards divides batch. Ranks beyond the number of shards own none; `comm` NULL is a single rank.
+ * Not collective. */
 orw_status orw_plan_make(const orw_comm *comm, int batch, int shards, orw_plan *plan);
 int orw_plan_first(int shards, int ranks, int rank); /* first shard of `rank`; last is the next rank's first */
 

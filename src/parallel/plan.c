@@ -10,7 +10,7 @@ int orw_plan_first(int shards, int ranks, int rank) {
 }
 
 orw_status orw_plan_make(const orw_comm *comm, int batch, int shards, orw_plan *plan) {
-    int ranks = orw_comm_size(comm), rank = orw_comm_rank(comm);
+    const int ranks = comm ? orw_comm_size(comm) : 1, rank = comm ? orw_comm_rank(comm) : 0;
     if (batch < 1) return orw_error(ORW_ERR_INPUT, "batch = %d: expected at least 1 sample", batch);
     if (shards < 1) return orw_error(ORW_ERR_INPUT, "shards = %d: expected at least 1", shards);
     if (batch % shards != 0)

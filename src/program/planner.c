@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "frame.h"
-#include "loop/ranks.h"
+#include "sampling/settings.h"
 
 /* ---------------------------------------------------------------- rows ------------------------------------------ */
 

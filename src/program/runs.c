@@ -2,8 +2,8 @@
 #include <stdlib.h>
 
 #include "frame.h"
-#include "loop/ranks.h"
 #include "rewards.h"
+#include "sampling/settings.h"
 #include "search/search.h"
 
 /* `row`: the reference's evaluation, where it is this that is made; NULL: a run.
@@ -29,6 +29,7 @@ static orw_status run_at(const orw_run_frame *frame, const orw_variant *variant,
     orw_finetune_setup setup = frame->setup;
     setup.place = &place;
     setup.method = method;
+    setup.source = orw_search_source(config);
     setup.seed = (uint64_t)orw_config_int(config, "run.seed");
     setup.reference_row = orw_variant_starts_alike(variant) ? frame->base_row : NULL;
     return row ? orw_evaluate_reference(&setup, row) : orw_finetune(&setup);
@@ -58,17 +59,12 @@ orw_status orw_run_validate(orw_program *program, const orw_variant *variant, co
                             const char *parents, int prompts) {
     const orw_config *config = variant->config;
     ORW_LOCAL(orw_method_clear) orw_method method = {0};
-    orw_solver solver;
-    orw_sampler sampler;
-    orw_plan plan;
-    ORW_CALL(orw_solver_from_config(config, &solver));
     ORW_CALL(orw_method_of_run(config, &method));
-    ORW_CALL(orw_plan_make(program->comm, orw_config_int(config, "finetune.batch"),
-                           orw_config_int(config, "parallel.shards"), &plan));
-    if (method.point == ORW_POINT_STEP) ORW_CALL(orw_sampler_from_config(config, &sampler));
-    ORW_CALL(orw_method_fits(&method, &plan, prompts > 0 ? prompts : 1));
-    ORW_CALL(orw_search_check_budget(config, orw_scores_budget(program->scores)));
-    ORW_CALL(orw_minibatch_fits(config, &method, &plan, prompts));
+    ORW_CALL(orw_finetune_check(&(orw_finetune_setup){.place = &(orw_place){.config = config},
+                                                      .rewards = &(orw_rewards){.scores = program->scores},
+                                                      .method = &method,
+                                                      .conditions.count = prompts,
+                                                      .source = orw_search_source(config)}));
     return orw_program_validate_run(program, sub, stages, parents, config);
 }
 

@@ -3,6 +3,7 @@
 
 #include "encoder/shareable.h"
 #include "frame.h"
+#include "search/search.h"
 
 /* ---------------------------------------------------------------- checks ---------------------------------------- */
 
@@ -18,12 +19,13 @@ typedef struct census {
 static orw_status check_minibatch(const orw_config *config) {
     ORW_LOCAL(orw_method_clear) orw_method method = {0};
     if (!orw_config_has(config, "finetune.minibatch")) return ORW_OK;
-    const orw_plan plan = {.batch = orw_config_int(config, "finetune.batch"),
-                           .shards = orw_config_int(config, "parallel.shards")};
-    if (orw_config_int(config, "finetune.minibatch") == 0 && !orw_config_bool(config, "finetune.relabel"))
-        return ORW_OK;
+    const bool relabel = orw_config_bool(config, "finetune.relabel");
+    if (orw_config_int(config, "finetune.minibatch") == 0 && !relabel) return ORW_OK;
     ORW_CALL(orw_method_of_run(config, &method));
-    return orw_minibatch_fits(config, &method, &plan, 2);
+    return orw_finetune_check(&(orw_finetune_setup){.place = &(orw_place){.config = config},
+                                                    .method = &method,
+                                                    .conditions.count = relabel ? 2 : 0,
+                                                    .source = orw_search_source(config)});
 }
 
 static orw_status check_run(void *context, const orw_member *run) {

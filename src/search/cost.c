@@ -6,6 +6,7 @@
 
 #include "base/local.h"
 #include "gaussian_process.h"
+#include "model/latent.h"
 #include "state.h"
 
 enum { MOST_SCORED = 400, TIMED = 1000 };
@@ -26,10 +27,12 @@ static orw_status screen(void *context, orw_tape *tape, int count) {
 }
 
 /* The Gaussian process, on noise, half way through the budget. One rank fits it while the others wait. */
-orw_status orw_search_add_cost(const orw_place *place, const orw_budget *budget, const orw_columns *columns) {
-    const orw_config *config = place->config;
-    const orw_search_settings settings = orw_search_settings_of(config);
-    const double draws = orw_search_draws(config);
+orw_status orw_search_add_cost(const orw_finetune_setup *setup) {
+    const orw_place *place = setup->place;
+    const orw_budget *budget = orw_scores_budget(setup->rewards->scores);
+    const orw_columns *columns = orw_network_columns(setup->network);
+    const orw_search_settings settings = orw_search_settings_of(place->config);
+    const double draws = settings.batch * settings.screen;
     if (!budget) return ORW_OK; /* the run is refused */
     const double candidates = draws * (1 + ORW_MUTANTS_PER_DRAW) + fmin(draws * ORW_ROWS_PER_DRAW, budget->rows.count);
     const int scored = (int)fmin(settings.calls / 2.0 + budget->given.count, MOST_SCORED);
@@ -48,6 +51,6 @@ orw_status orw_search_add_cost(const orw_place *place, const orw_budget *budget,
     if (status == ORW_OK)
         status = orw_cost_measure(place->estimator, ORW_FORMAT("screen %d %zu", scored, D), screen, &step, 1, &round);
     orw_archive_clear(&step.archive);
-    place->estimator->cost->repeated += orw_search_planned_rounds(config) * round.seconds * candidates / TIMED;
+    place->estimator->cost->repeated += orw_planned_rounds(&settings) * round.seconds * candidates / TIMED;
     return status;
 }

@@ -64,7 +64,7 @@ static orw_status describe_failures(const orw_search *self, orw_dictionary *abou
     for (int rank = scored; rank < archive->count; rank++) {
         const double exceeded =
             orw_scores_exceeded(self->setup.rewards, orw_archive_design(archive, archive->order[rank]));
-        if (exceeded == 0 || exceeded < orw_search_timeout(self)) continue;
+        if (exceeded == 0 || exceeded < self->settings.timeout) continue;
         shortest = fmin(shortest, exceeded);
         late++;
     }

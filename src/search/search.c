@@ -16,7 +16,7 @@ static bool ignores_rewards(const orw_method *method) {
     return method->scale_free || method->compares ? method->weigh == orw_method_control.weigh : method->tau == 0;
 }
 
-orw_status orw_search_create(const orw_search_setup *setup, orw_checkpoint *checkpoint, orw_search **search) {
+orw_status orw_search_create(const orw_search_setup *setup, orw_search **search) {
     static const orw_column columns[] = {{"value", "", "round, reward and numbers of each sample"}, ORW_COLUMNS_END};
     const orw_config *config = setup->place->config;
     const orw_budget *budget = orw_scores_budget(setup->rewards->scores);
@@ -30,8 +30,7 @@ orw_status orw_search_create(const orw_search_setup *setup, orw_checkpoint *chec
                          .budget = budget,
                          .control = ignores_rewards(setup->method)};
     ORW_CALL(orw_archive_open(budget, setup->columns, &self->archive, &self->unpaid));
-    ORW_CALL(orw_table_create("archive", columns, &self->history));
-    return orw_checkpoint_add_table(checkpoint, self->history);
+    return orw_table_create("archive", columns, &self->history);
 }
 
 void orw_search_destroy(orw_search **search) {
@@ -101,7 +100,7 @@ static orw_status find_late(const orw_search *self, int end, bool *late) {
         if (isfinite(record_at(self, i)[REWARD])) continue;
         read_design(self, i, design);
         const double exceeded = orw_scores_exceeded(self->setup.rewards, design);
-        late[i] = exceeded > 0 && exceeded < orw_search_timeout(self);
+        late[i] = exceeded > 0 && exceeded < self->settings.timeout;
     }
     return ORW_OK;
 }
@@ -148,8 +147,7 @@ static int calls_left(const orw_search *self) {
 
 static orw_status choose(const orw_search *self, int round, const float *draws, float *designs, int *count) {
     const int wanted = orw_round_size(&self->settings, orw_search_calls_made(self));
-    ORW_CALL(
-        orw_spread_rows(self->setup.place->config, self->budget, self->setup.columns, &self->archive, designs, count));
+    ORW_CALL(orw_spread_rows(self->settings.seed, self->budget, self->setup.columns, &self->archive, designs, count));
     return *count ? ORW_OK : orw_choose_designs(self, round, draws, wanted, designs, count);
 }
 
@@ -184,17 +182,6 @@ orw_status orw_search_observe(orw_search *self, int round, int count, const doub
     }
     ORW_CALL(archive_records(self, self->observed + count));
     return orw_seconds() < self->write_after ? ORW_OK : orw_search_save(self);
-}
-
-void orw_search_replay(const orw_search *self, double offset, int count, int *chosen) {
-    if (self->control)
-        orw_archive_draw_uniform(&self->archive, offset, count, chosen);
-    else
-        orw_archive_draw(&self->archive, self->settings.replay, offset, count, chosen);
-}
-
-const float *orw_search_x(const orw_search *self, int chosen) {
-    return orw_archive_x(&self->archive, chosen);
 }
 
 /* ---------------------------------------------------------------- the end --------------------------------------- */

@@ -37,7 +37,7 @@ static double nearest_earlier(const float *points, int last, size_t F) {
 }
 
 /* Each is the farthest of a few random rows (Mitchell's best candidate). The farthest of all would be outliers. */
-orw_status orw_spread_rows(const orw_config *config, const orw_budget *budget, const orw_columns *columns,
+orw_status orw_spread_rows(uint64_t seed, const orw_budget *budget, const orw_columns *columns,
                            const orw_archive *archive, float *designs, int *count) {
     enum { FEW = 4, MOST_TRIES = 256 };
     const orw_score_list *rows = &budget->rows;
@@ -49,8 +49,7 @@ orw_status orw_spread_rows(const orw_config *config, const orw_budget *budget, c
     for (int i = 0; i < archive->count; i++)
         orw_columns_features(columns, orw_archive_design(archive, i), points + (size_t)i * F);
     for (int next = archive->count; next < ORW_FIRST_DESIGNS; next++) {
-        orw_stream stream =
-            orw_stream_open((uint64_t)orw_config_int(config, "evaluate.seed"), ORW_PURPOSE_DATA, 0, (uint32_t)next);
+        orw_stream stream = orw_stream_open(seed, ORW_PURPOSE_DATA, 0, (uint32_t)next);
         const float *chosen = NULL;
         double farthest = 0;
         for (int tries = 0; tries < (chosen ? FEW : MOST_TRIES); tries++) {
@@ -66,15 +65,15 @@ orw_status orw_spread_rows(const orw_config *config, const orw_budget *budget, c
     return ORW_OK;
 }
 
-orw_status orw_search_first_designs(const orw_config *config, const orw_budget *budget, const orw_columns *columns,
-                                    int most, float *designs, int *count) {
+orw_status orw_search_first_designs(uint64_t seed, const orw_budget *budget, const orw_columns *columns, int most,
+                                    float *designs, int *count) {
     const size_t size = (size_t)columns->count;
     ORW_LOCAL(orw_archive_clear) orw_archive archive = {0};
     ORW_LOCAL(orw_free) float *spread = calloc(ORW_FIRST_DESIGNS * size, sizeof *spread);
     int unpaid, added;
     if (!spread) return orw_error(ORW_ERR_SYSTEM, "no memory for the first designs");
     ORW_CALL(orw_archive_open(budget, columns, &archive, &unpaid));
-    ORW_CALL(orw_spread_rows(config, budget, columns, &archive, spread, &added));
+    ORW_CALL(orw_spread_rows(seed, budget, columns, &archive, spread, &added));
     for (int i = 0; i < added; i++) ORW_CALL(orw_archive_add(&archive, spread + (size_t)i * size, NAN));
     *count = archive.count < most ? archive.count : most;
     for (int i = 0; i < *count; i++)

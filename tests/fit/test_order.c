@@ -5,7 +5,7 @@
 
 #include "../tap.h"
 #include "fit/fit.h"
-#include "loop/finetune.h"
+#include "sampling/samples.h"
 
 enum { ITEMS = 10, BATCH = 4, EPOCHS = 4, SAMPLES = 8 };
 

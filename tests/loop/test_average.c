@@ -1,7 +1,7 @@
 /* test_average.c - the moving averages of the weights, and when v_old takes one over: what the loop drew is drawn again
  * from the policy that it should have had in each round; which policies a loss sees. */
 #include "../fixture.h"
-#include "loop/baseline.h"
+#include "loop/control_variate.h"
 
 enum { BATCH = 8, D = 2, ROUNDS = 7, UPDATES = 3 };
 
@@ -160,11 +160,11 @@ static void test_seen(orw_terms *terms) {
     const orw_rewards rewards = orw_rewards_only(&reward);
     const orw_finetune_setup setup = {.rewards = &rewards, .method = &orw_method_orw};
     orw_batch *batch = NULL;
-    orw_baseline baseline;
+    orw_local_variate baseline;
     double worst = 0;
     if (!ok(orw_batch_create(&plan, D, &batch) == ORW_OK, "a batch of three")) return;
-    orw_baseline_open(&setup, batch, NULL, &baseline);
-    terms->baseline = (orw_local_baseline){orw_baseline_at, &baseline};
+    orw_local_variate_open(&setup, batch, NULL, &baseline);
+    terms->baseline = (orw_local_baseline){orw_local_variate_at, &baseline};
     const float *b = orw_terms_baseline(terms), *old = orw_terms_v_old(terms)->data;
     for (int k = 0; k < 3 * D; k++)
         worst = fmax(worst, fabs((double)asked[k] - terms->xt[k] - (1.0 - terms->t[k / D]) * old[k]));

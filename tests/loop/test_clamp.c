@@ -1,8 +1,8 @@
 /* test_clamp.c - finetune.clamp: what the reward and the loss are given, and where it is refused. */
 /* ranks: 1 2 */
 #include "../fixture.h"
-#include "loop/finetune.h"
 #include "method/terms.h"
+#include "sampling/samples.h"
 
 enum { SIDE = 4, D = SIDE * SIDE, SHARD = 4 };
 

@@ -4,6 +4,7 @@
 #include "../fixture.h"
 #include "../network.h"
 #include "fit/flow_matching.h"
+#include "loop/evaluate.h"
 #include "method/terms.h"
 
 enum { SIDE = 8, D = SIDE * SIDE, CLASSES = 3 };

@@ -5,7 +5,7 @@
 #include <stdlib.h>
 
 #include "../tap.h"
-#include "loop/finetune.h"
+#include "method/method.h"
 #include "method/methods.h"
 
 enum { BATCHES = 40000, MOST = 12 };

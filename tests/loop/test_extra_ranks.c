@@ -5,8 +5,8 @@
 #include "../fixture.h"
 #include "../network.h"
 #include "base/local.h"
-#include "loop/ranks.h"
 #include "parallel/comm.h"
+#include "sampling/settings.h"
 
 enum { D = 16, CLASSES = 3 };
 static const char *const settings[] = {"parallel.shards=2", "parallel.piece=2",   "finetune.batch=10",

@@ -4,7 +4,7 @@
 #include <unistd.h>
 
 #include "../fixture.h"
-#include "loop/finetune.h"
+#include "sampling/samples.h"
 
 /* r = first coordinate; from call `fail_at` on (-1: never) something goes wrong. */
 typedef struct test_reward {
@@ -235,10 +235,12 @@ static double distance_without(fixture *self, float *values, int out) {
     const orw_place place = fixture_place(self, "distance", "distance");
     const orw_finetune_setup setup = {.place = &place, .network = self->network, .reference = self->reference};
     double distance = NAN;
-    orw_pace pace = orw_pace_of(&place);
+    const orw_sampling_settings settings = orw_sampling_settings_read(self->config);
+    orw_runner runner = orw_runner_of(&place, &settings);
     orw_sample_set set;
     orw_tape *tape = NULL;
-    if (orw_tape_create(&tape) != ORW_OK || orw_sample_set_open(&setup, &pace, tape, 24, 1, 0, &set) != ORW_OK) abort();
+    if (orw_tape_create(&tape) != ORW_OK || orw_sample_set_open(&setup, &runner, tape, 24, 1, 0, &set) != ORW_OK)
+        abort();
     orw_batch *batch = set.batch;
     orw_sample_set_begin(&set, &(orw_field){self->network, values}, ORW_PURPOSE_EVALUATE, 0);
     for (int i = 0; i < 24; i++) batch->left_out_count += batch->left_out[i] = out >= 0 && i % 3 == out;
@@ -278,15 +280,15 @@ static void test_no_image(fixture *self) {
     const orw_rewards rewards = orw_rewards_only(&reward.base);
     const orw_finetune_setup setup = {.place = &place, .network = self->network, .rewards = &rewards};
     const orw_sampler sampler = {.draw = spoil, .window = orw_comm_rank(self->comm) == 0};
-    orw_pace pace = orw_pace_of(&place);
+    orw_sampling_settings settings = orw_sampling_settings_read(self->config);
+    settings.on_nan = ORW_NAN_SKIP;
+    orw_runner runner = orw_runner_of(&place, &settings);
     orw_sample_set set = {0};
-    const bool good = fixture_set(self, "finetune.on_nan=skip") &&
-                      orw_sample_set_open(&setup, &pace, NULL, 6, 1, 0, &set) == ORW_OK &&
-                      orw_draw_samples(&set, &sampler, 1, false) == ORW_OK;
+    const bool good = orw_sample_set_open(&setup, &runner, NULL, 6, 1, 0, &set) == ORW_OK &&
+                      orw_draw_samples(&set, &sampler, 1) == ORW_OK;
     ok(good && orw_score_samples(&set, 1) == ORW_OK && set.batch->left_out_count == 1 && set.batch->left_out[0],
        "a sample that is no number has no reward, whatever its scorer says");
     orw_sample_set_close(&set);
-    fixture_set(self, "finetune.on_nan=stop");
 }
 
 /* Nothing is learnt (rate 0), so that the loss of one round is v_ref's, at whatever t the law says. */

@@ -1,7 +1,7 @@
 /* test_minibatch.c - finetune.minibatch: the choice by weight is unbiased, and the loop ends where it does without. */
 /* ranks: 1 2 */
 #include "../fixture.h"
-#include "loop/minibatch.h"
+#include "loop/steps.h"
 
 static const char *const settings[] = {
     "parallel.shards=2",  "finetune.batch=256",        "finetune.rounds=60",   "finetune.updates_per_round=16",
@@ -100,16 +100,6 @@ static void refused(fixture *self, const char *setting, const char *method, cons
        "refused: %s", words);
 }
 
-static void test_own_keys(fixture *self) {
-    static const orw_option own[] = {{"finetune.minibatch", ORW_TEXT, "", "3", 0, 0, NULL, "a program's", NULL},
-                                     {.key = NULL}};
-    static const orw_option *const tables[] = {own, orw_train_options, orw_finetune_options, NULL};
-    static const char *const none[] = {NULL};
-    const orw_plan plan = {.batch = 8, .shards = 2};
-    ok(fixture_keys(self, tables, none) && orw_minibatch_fits(self->config, &orw_method_awm, &plan, 0) == ORW_OK,
-       "a program's own key of that name asks for no minibatch");
-}
-
 static void tests(fixture *self) {
     test_choice();
     test_end(self, "weight.control_variate=1", 0);
@@ -124,7 +114,6 @@ static void tests(fixture *self) {
     refused(self, "finetune.relabel=true", "orw", "two or more prompts");
     fixture_set(self, "weight.control_variate=1");
     refused(self, "weight.control_limit=local", "orw", "weight.control_limit = local");
-    test_own_keys(self);
 }
 
 int main(int argc, char **argv) {

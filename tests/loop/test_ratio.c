@@ -5,8 +5,8 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "loop/finetune.h"
 #include "model/network.h"
+#include "sampling/samples.h"
 
 enum { COUNT = 256, WIDTH = 3, POINTS = 64 };
 
@@ -39,10 +39,10 @@ static double log_density(const float *x, const float *of) {
 static void test_at(const orw_place *place, orw_tape *tape, const float x1[WIDTH], float old[2], float reference[2]) {
     const orw_field field = {&network, old};
     const orw_finetune_setup setup = {.place = place, .network = &network};
-    orw_pace pace = orw_pace_of(place);
+    orw_runner runner = orw_runner_of(place, &(orw_sampling_settings){.shards = 8});
     orw_sample_set set;
     double mean = 0, square = 0;
-    bool good = orw_sample_set_open(&setup, &pace, tape, COUNT, 1, 0, &set) == ORW_OK &&
+    bool good = orw_sample_set_open(&setup, &runner, tape, COUNT, 1, 0, &set) == ORW_OK &&
                 orw_batch_keep_log_ratio(set.batch) == ORW_OK;
     const orw_batch *batch = set.batch;
     if (good) orw_sample_set_begin(&set, &field, ORW_PURPOSE_DRAW, 0);
@@ -61,18 +61,13 @@ static void test_at(const orw_place *place, orw_tape *tape, const float x1[WIDTH
 int main(int argc, char **argv) {
     orw_comm *comm = NULL;
     orw_tape *tape = NULL;
-    orw_config *config = NULL;
-    if (!ok(orw_comm_begin(&argc, &argv, &comm) == ORW_OK &&
-                orw_config_create(&config, (const orw_option *const[]){orw_train_options, NULL}) == ORW_OK &&
-                orw_tape_create(&tape) == ORW_OK,
-            "there is a tape"))
+    if (!ok(orw_comm_begin(&argc, &argv, &comm) == ORW_OK && orw_tape_create(&tape) == ORW_OK, "there is a tape"))
         return done_testing();
-    const orw_place place = {.comm = comm, .config = config};
+    const orw_place place = {.comm = comm};
     test_at(&place, tape, (float[]){0.5f, 1, -0.2f}, (float[]){0.8f, 0.7f}, (float[]){0, 0.7f});
     test_at(&place, tape, (float[]){-0.5f, -1, 0.2f}, (float[]){0.8f, 0.7f}, (float[]){0, 0.7f});
     test_at(&place, tape, (float[]){0.1f, 0.3f, -0.2f}, (float[]){0, 0.4f}, (float[]){0, 0.9f});
     test_at(&place, tape, (float[]){0.1f, 0.3f, -0.2f}, (float[]){0.3f, 0.5f}, (float[]){0.3f, 0.5f});
-    orw_config_destroy(&config);
     orw_tape_destroy(&tape);
     const int exit_status = done_testing();
     return orw_comm_end(&comm, ORW_OK) || exit_status;

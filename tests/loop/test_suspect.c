@@ -5,7 +5,7 @@
 #include <unistd.h>
 
 #include "../tap.h"
-#include "loop/finetune.h"
+#include "loop/evaluate.h"
 
 enum { COUNT = 100, MOST = 16 };
 

@@ -1,7 +1,7 @@
 /* test_target.c - the weights of weight.best_of against their definition, on rewards whose ranks are known. */
 #include "../fixture.h"
 #include "base/local.h"
-#include "loop/target.h"
+#include "loop/steps.h"
 
 enum { BATCH = 400, N = 16 };
 static const char *const settings[] = {"weight.best_of=16", NULL};
@@ -41,6 +41,7 @@ static orw_status weigh(fixture *self, reward_rule rule, int prompts, double bes
     ORW_CALL(orw_table_create("base_rewards", columns, &base));
     const orw_finetune_setup setup = {.place = &place, .rewards = &rewards};
     orw_finetune_state state = {.setup = &setup, .batch = batch, .base_rewards = base};
+    ORW_CALL(orw_loop_settings_read(self->config, &orw_method_orw, &state.settings));
     batch->groups = prompts;
     score(batch, rule, 1);
     ORW_CALL(orw_target_collect(&state));

@@ -7,7 +7,7 @@
 #include <string.h>
 
 #include "../tap.h"
-#include "loop/finetune.h"
+#include "fit/fit.h"
 #include "method/terms.h"
 
 static const orw_option *const tables[] = {orw_method_options, ORW_METHODS(ORW_METHOD_TABLE) orw_solver_options, NULL};

@@ -5,7 +5,7 @@
 #include "../cli.h"
 #include "base/local.h"
 #include "fit/cost.h"
-#include "loop/call_limit.h"
+#include "loop/loop.h"
 
 #define TUNE_HEADING  "# `orw tune` writes this file"    /* begins tune.conf */
 #define TUNE_LOCK     ".tune.lock"                       /* in --out; orw.tune takes it too */
