@@ -17,7 +17,7 @@ BLAS     := $(shell $(ASK_PKG) --exists openblas 2>/dev/null && echo openblas ||
 CPPFLAGS := -Iinclude -Isrc -I$(BUILD)/include -D_GNU_SOURCE $(shell $(ASK_PKG) --cflags $(PACKAGES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
 # -g1 gives backtraces and profilers their line numbers, and compiles much faster than -g.
 OPTIMISE := -O2
-CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off -fvisibility=hidden \
+CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off -fPIC -fvisibility=hidden \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one. A glibc older than 2.34 has shm_open in librt.
 # OpenBLAS leads the list, because the loader searches it in order for thousands of OpenBLAS's own symbols at every start.
@@ -165,7 +165,7 @@ $(BUILD)/include/orw_build.h: FORCE
 $(BUILD)/obj/src/base/provenance.o: $(BUILD)/include/orw_build.h
 FORCE:
 
-check: build $(TESTS)
+check: build $(TESTS) $(if $(SANITIZE),,shared)
 	@BUILD=$(BUILD) tests/run
 
 check-nodes: build
@@ -203,20 +203,13 @@ VERSION   = $(shell sed -n 's/^version: *//p' CITATION.cff)
 ifneq ($(and $(filter install install-built,$(MAKECMDGOALS)),$(shell [ '$(DESTDIR)$(PREFIX)' -ef . ] && echo same)),)
 $(error PREFIX: found the source tree, expected another folder, such as $$HOME/.local)
 endif
-install: build $(if $(filter yes,$(SHARED)),shared)
+install: build shared
 	@$(MAKE) --no-print-directory install-built
 install-built:
 	$(REQUIRE_LIBRARIES)
 	@CC='$(CC)' CFLAGS='$(filter-out -Iinclude -Isrc -I$(BUILD)/include -D_GNU_SOURCE,$(CPPFLAGS))' LIBS='$(LDLIBS)' VERSION='$(VERSION)' \
 	  BUILD='$(BUILD)' SHARED='$(SHARED)' SONAME='$(SONAME)' scripts/make/install.sh '$(DESTDIR)' '$(PREFIX)' $(notdir $(DRIVERS))
-# The library's objects once more, position-independent, in a folder of their own: programs are linked statically and stay as fast as they are.
-ifeq ($(filter -fPIC,$(CFLAGS)),)
-shared:
-	@$(MAKE) --no-print-directory BUILD=$(BUILD)/shared CFLAGS_EXTRA='$(CFLAGS_EXTRA) -fPIC' $(BUILD)/shared/$(SONAME)
-else # they are so already, as packagers compile them
-shared: $(BUILD)/$(SONAME)
-	@mkdir -p $(BUILD)/shared && cp $< $(BUILD)/shared
-endif
+shared: $(if $(filter yes,$(SHARED)),$(BUILD)/$(SONAME))
 $(BUILD)/$(SONAME): $(LIBRARY)
 	$(CC) -shared $(LDFLAGS) -Wl,-soname,$(@F) -Wl,-z,defs -o $@ -Wl,--whole-archive $< -Wl,--no-whole-archive $(LDLIBS)
 wheel: build

@@ -3,5 +3,5 @@
 set -eu
 # The libraries are in PREFIX, which the Makefile hides from pkg-config.
 make -j "$CPU_COUNT" install BUILD=build PREFIX="$PREFIX" PKG="env PREFIX=$PREFIX pkg-config" SENTENCEPIECE=yes \
-    CFLAGS_EXTRA='-g0 -fPIC -fno-semantic-interposition'
+    CFLAGS_EXTRA='-g0'
 cp -R python/orw "$SP_DIR/"

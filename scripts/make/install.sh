@@ -28,7 +28,7 @@ install -m 755 "$orw" "$root/bin"
 for driver in "$@"; do install -m 755 "$BUILD/bin/$driver" "$root/bin"; done
 install -m 644 "$BUILD/liborw.a" "$root/lib"
 if [ "${SHARED:-no}" = yes ]; then
-    install -m 755 "$BUILD/shared/$SONAME" "$root/lib"
+    install -m 755 "$BUILD/$SONAME" "$root/lib"
     ln -sf "$SONAME" "$root/lib/liborw.so"
 fi
 rm -f "$root"/include/orw/*.h # earlier releases installed more

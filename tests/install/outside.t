@@ -4,7 +4,7 @@
 needs pkg-config
 unset ORW_DATA
 shared=no
-[ ! -e "$BUILD/shared/liborw.so.1" ] || shared=yes
+[ ! -e "$BUILD/liborw.so.1" ] || shared=yes
 
 run make -s -C "$ORW_ROOT" install-built BUILD="$BUILD" PREFIX=/opt/orw DESTDIR="$PWD/a stage" SHARED=$shared
 is "$status" 0 "make install: $(tail -n 1 tap.err)"
