@@ -105,7 +105,7 @@ cp result/run.h5 results/finetune/runs/toy
 if command -v gnuplot > /dev/null; then
     run env -u ORW "$share/analysis/steps.pl" export draw --out results
     is "$status" 0 "the analysis runs where it is installed: $(tail -n 1 tap.err)"
-    like "$out" "expected run.setting" "with the tool that was installed beside it"
+    like "$(cat results/figures/data/finetune/runs/toy/provenance.tsv)" "^configuration" "with the tool that was installed beside it"
 else
     skip "gnuplot is not installed"
     skip "gnuplot is not installed"
