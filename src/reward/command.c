@@ -7,7 +7,7 @@
 #include <unistd.h>
 
 #include "base/local.h"
-#include "parts.h"
+#include "scores.h"
 #include "worker.h"
 
 const orw_option orw_command_options[] = {
@@ -60,13 +60,8 @@ orw_status orw_command_parts(const orw_reward *reward, orw_parts *parts) {
 /* A folder may hold a module or all of somebody's pictures: what of it counts, its user says. */
 static void tell_of_folder(const orw_config *config, const char *argument, const char *path) {
     char listed[ORW_PATH];
-    const size_t length = strlen(path);
-    const bool lists = config && orw_config_has(config, "reward.files");
-    const int count = lists ? orw_config_words(config, "reward.files", 0, listed, sizeof listed) : 0;
-    for (int i = 0; i < count; i++) {
-        orw_config_words(config, "reward.files", i, listed, sizeof listed);
-        if (strncmp(listed, path, length) == 0) return;
-    }
+    for (int i = 0; orw_listed_file(config, i, listed); i++)
+        if (strncmp(listed, path, strlen(path)) == 0) return;
     orw_warn(
         "command:%s: '%s' is a folder: a change to what is in it would go unnoticed; expected the files that count "
         "in reward.files",

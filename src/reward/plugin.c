@@ -10,10 +10,10 @@
 
 #include "base/home.h"
 #include "base/local.h"
+#include "external.h"
 #include "orw/reward_plugin.h"
-#include "outside.h"
 #include "parallel/allocation.h"
-#include "parts.h"
+#include "scores.h"
 
 const orw_option orw_plugin_options[] = {{.key = NULL}}; /* no key of its own */
 

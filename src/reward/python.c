@@ -11,7 +11,6 @@
 #include "base/home.h"
 #include "base/local.h"
 #include "imports.h"
-#include "parts.h"
 #include "scores.h"
 #include "table/tabular.h"
 #include "worker.h"
@@ -74,8 +73,7 @@ static const char fallback[] =
     "    os.execv(_other, [_other, '-c', _start] + sys.argv[1:])\n";
 
 static const char *interpreter_of(const orw_config *config) {
-    const char *key = orw_python_options[0].key;
-    return orw_config_has(config, key) ? orw_config_text(config, key) : orw_python_options[0].preset;
+    return orw_config_text(config, orw_python_options[0].key);
 }
 
 /* -c puts the working directory into the search path, where a file could hide a module of Python's own. */
@@ -109,11 +107,7 @@ static orw_status list_files(const orw_config *config, const char *argument, orw
     orw_python_file(argument, path);
     ORW_CALL(orw_imports_add(files, path, false));
     *sources = orw_dictionary_size(files);
-    const bool lists = orw_config_has(config, "reward.files");
-    for (int i = 0; lists && i < orw_config_words(config, "reward.files", 0, path, sizeof path); i++) {
-        orw_config_words(config, "reward.files", i, path, sizeof path);
-        ORW_CALL(orw_dictionary_set(files, path, "%s", path));
-    }
+    for (int i = 0; orw_listed_file(config, i, path); i++) ORW_CALL(orw_dictionary_set(files, path, "%s", path));
     return ORW_OK;
 }
 

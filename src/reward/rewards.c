@@ -11,7 +11,6 @@
 #include "clip.h"
 #include "even_digit.h"
 #include "expression.h"
-#include "parts.h"
 #include "scores.h"
 #include "worker.h"
 

@@ -70,4 +70,20 @@ void orw_scores_locate(const orw_scores *scores, const char *kind, const char *a
 orw_status orw_scores_get_trial(orw_scores *scores, const orw_reward *reward, const char *argument,
                                 const orw_scored *samples, double *values);
 
+/* ---------------------------------------------------------------- for each kind of reward to list its parts ----- */
+
+/* A part's role and content are compared; its name is for messages. */
+typedef struct orw_parts orw_parts;
+#define ORW_ROLE_VARIABLE "variable " /* of a module, for a function of orw.tune */
+orw_status orw_parts_add_text(orw_parts *parts, const char *role, const char *text, const char *name);
+/* Of a file whose content the reward's identity covers, the role begins with "file". */
+orw_status orw_parts_add_file(orw_parts *parts, const char *role, const char *path);
+/* The modules that a Python file imports. Only a `script` runs as __main__. */
+orw_status orw_parts_add_imports(orw_parts *parts, const char *path, bool script);
+bool orw_is_python_source(const char *path);
+
+orw_status orw_python_parts(const orw_reward *reward, orw_parts *parts);
+orw_status orw_command_parts(const orw_reward *reward, orw_parts *parts);
+orw_status orw_plugin_parts(const orw_reward *reward, orw_parts *parts);
+
 #endif

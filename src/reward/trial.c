@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/local.h"
-#include "outside.h"
+#include "external.h"
 #include "scores.h"
 
 enum { TRIED = 2 }; /* images at first: one number for all of them is not enough */
@@ -84,7 +84,7 @@ static orw_status try_in_batches(const orw_reward *reward, orw_trial trial, size
 
 /* A budget's samples are scored one by one, and `orw reward` measures what training refuses. */
 static bool is_trained_in_batches(const orw_reward *reward, const orw_reward_host *host) {
-    return host->config && orw_config_has(host->config, "finetune.batch") && !orw_scores_budget(host->scores) &&
+    return orw_config_has(host->config, "finetune.batch") && !orw_scores_budget(host->scores) &&
            orw_reward_piece(reward, host->config) != 1 &&
            (!orw_trial_may_fail(host) || strcmp(reward->name, "python") == 0);
 }

@@ -3,7 +3,7 @@
 #ifndef ORW_REWARD_WORKER_H
 #define ORW_REWARD_WORKER_H
 
-#include "outside.h"
+#include "external.h"
 #include "parallel/child.h"
 
 enum { ORW_WORKER_WORDS = 64, ORW_WORKER_MORE = 128 };

@@ -22,11 +22,7 @@ typedef struct {
     bool told;       /* the score is another rank's, under the present limit */
 } entry;
 
-static const char call_mark[] = "\tcall\n", timeout_mark[] = "\ttimeout ";
-
-static uint64_t add_text(uint64_t digest, const char *text) {
-    return text ? orw_digest(text, strlen(text), digest) : digest;
-}
+static const char timeout_mark[] = "\ttimeout ";
 
 #define FOLDER(self) ORW_FORMAT("%s/scores", (self)->folder)
 
@@ -76,43 +72,56 @@ double orw_scores_exceeded(const orw_rewards *rewards, const float *design) {
 
 /* ---------------------------------------------------------------- files ----------------------------------------- */
 
-/* Up to version 0.5.0 a score was a float32, written with at most nine digits. */
-static double read_score(const char *text) {
-    char *end;
-    const double score = strtod(text, &end);
-    return end - text < (ptrdiff_t)sizeof "\t-1.23456789e-38" ? strtof(text, NULL) : score;
-}
-
-static orw_status load_file(orw_scores *self, const char *path) {
+static orw_status read_file(const char *path, orw_status (*take)(void *, const orw_cache_line *), void *context) {
     ORW_LOCAL(orw_free) char *line = NULL;
     size_t capacity = 0;
     orw_status status = ORW_OK;
     FILE *file = orw_open_plain(path);
     if (!file) return ORW_ERR_INPUT;
-    while (status == ORW_OK && getline(&line, &capacity, file) > 0) {
+    for (bool first = true; status == ORW_OK && getline(&line, &capacity, file) > 0;) {
         char *rest;
         const uint64_t checksum = strtoull(line, &rest, 16);
-        if (checksum != add_text(0, rest)) continue;
+        if (checksum != orw_digest(rest, strlen(rest), 0)) continue;
         const uint64_t digest = strtoull(rest, &rest, 16);
-        const char *late = strstr(rest, timeout_mark);
-        const double exceeded = late ? strtod(late + strlen(timeout_mark), NULL) : 0;
-        if (strcmp(rest, call_mark) != 0)
-            status = insert(&self->cache, (entry){digest, read_score(rest), exceeded, !late, false});
+        status = take(context, &(orw_cache_line){path, first, strcmp(rest, "\tcall\n") == 0, digest, rest});
+        first = false;
     }
     if (ferror(file)) status = orw_error(ORW_ERR_SYSTEM, "%s: cannot be read: %s", path, strerror(errno));
     fclose(file);
     return status;
 }
 
-orw_status orw_scores_reload(orw_scores *self) {
+orw_status orw_cache_read(const orw_scores *self, orw_status (*take)(void *, const orw_cache_line *), void *context) {
+    ORW_LOCAL(orw_free) struct dirent **files = NULL;
     orw_status status = ORW_OK;
-    DIR *folder = opendir(FOLDER(self));
-    if (!folder && errno == ENOENT) return ORW_OK;
-    if (!folder) return orw_error(ORW_ERR_INPUT, "%s: %s, expected a folder of scores", FOLDER(self), strerror(errno));
-    for (const struct dirent *file; status == ORW_OK && (file = readdir(folder));)
-        if (*file->d_name != '.') status = load_file(self, ORW_FORMAT("%s/%s", FOLDER(self), file->d_name));
-    closedir(folder);
+    const char *folder = FOLDER(self);
+    const int count = scandir(folder, &files, NULL, alphasort);
+    if (count < 0 && errno != ENOENT)
+        return orw_error(ORW_ERR_INPUT, "%s: %s, expected a folder of scores", folder, strerror(errno));
+    for (int i = 0; i < count; i++) {
+        if (status == ORW_OK && *files[i]->d_name != '.')
+            status = read_file(ORW_FORMAT("%s/%s", folder, files[i]->d_name), take, context);
+        free(files[i]);
+    }
     return status;
+}
+
+/* Up to version 0.5.0 a score was a float32, written with at most nine digits. */
+static double migrate_score(const char *text) {
+    char *end;
+    const double score = strtod(text, &end);
+    return end - text < (ptrdiff_t)sizeof "\t-1.23456789e-38" ? strtof(text, NULL) : score;
+}
+
+static orw_status load_line(void *tree, const orw_cache_line *line) {
+    const char *late = strstr(line->rest, timeout_mark);
+    const double exceeded = late ? strtod(late + strlen(timeout_mark), NULL) : 0;
+    return line->is_call ? ORW_OK
+                         : insert(tree, (entry){line->digest, migrate_score(line->rest), exceeded, !late, false});
+}
+
+orw_status orw_scores_reload(orw_scores *self) {
+    return orw_cache_read(self, load_line, &self->cache);
 }
 
 orw_status orw_cache_open(orw_scores *self) {
@@ -131,8 +140,8 @@ void orw_cache_discard(orw_scores *self) {
 static orw_status append_line(const orw_scores *self, const char *text, bool durable) {
     ORW_CALL(orw_make_directories(FOLDER(self)));
     FILE *file = fopen(self->own_file, "ae");
-    const bool written = file && fprintf(file, "%016" PRIx64 "%s", add_text(0, text), text) > 0 && fflush(file) == 0 &&
-                         (!durable || fsync(fileno(file)) == 0);
+    const bool written = file && fprintf(file, "%016" PRIx64 "%s", orw_digest(text, strlen(text), 0), text) > 0 &&
+                         fflush(file) == 0 && (!durable || fsync(fileno(file)) == 0);
     if (file && fclose(file) == 0 && written) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "%s: cannot be written: %s", self->own_file, strerror(errno));
 }

@@ -11,7 +11,7 @@ static bool agree(const orw_dictionary *one, const orw_dictionary *other, const 
 }
 
 static bool is_same(const orw_dictionary *one, const orw_dictionary *other) {
-    return agree(one, other, "kind") && !orw_parts_differ(one, other, NULL);
+    return agree(one, other, "kind") && !orw_versions_differ(one, other, NULL);
 }
 
 static int use_of(const orw_dictionary *version) {
@@ -57,8 +57,8 @@ static orw_status keep_scores(orw_scores *self, orw_dictionary *version, const o
     const char *earlier = orw_dictionary_get(before, "kept");
     char *kept = ORW_FORMAT("%s", earlier ? earlier : "");
     ORW_CALL(orw_parts_add_reads(before, version));
-    orw_parts_differ(before, version, kept);
-    orw_parts_differ(before, version, self->kept_parts);
+    orw_versions_differ(before, version, kept);
+    orw_versions_differ(before, version, self->kept_parts);
     ORW_CALL(take_over(version, before));
     return orw_dictionary_set(version, "kept", "%s", kept);
 }
@@ -88,8 +88,8 @@ static orw_status match_version(orw_scores *self, const orw_config *config, bool
     const bool settled = use_of(same) == ORW_REWARD_FINISHED || orw_dictionary_get(same, "kept");
     if (keep && before && !settled) return keep_scores(self, version, before);
     if (before && before == latest_in_place(&self->seen, version, ORW_REWARD_TRIED))
-        orw_parts_differ(before, version,
-                         settled || use_of(same) >= ORW_REWARD_TRIED ? self->restored_parts : self->new_parts);
+        orw_versions_differ(before, version,
+                            settled || use_of(same) >= ORW_REWARD_TRIED ? self->restored_parts : self->new_parts);
     return same ? take_over(version, same) : make_distinct(self, config, version);
 }
 
@@ -116,7 +116,7 @@ static orw_status add_reads(const orw_versions *seen, orw_dictionary *found) {
 
 /* The key's value with the stored arguments of the terms from `first` to before `end`. */
 static orw_status respell(orw_scores *self, const orw_config *config, const char *key, int first, int end) {
-    const char *rest = orw_spelling_of(config, key);
+    const char *rest = orw_config_raw(config, key);
     char text[ORW_FORMATTED] = "";
     for (int t = first; t < end; t++) {
         const char *kind = strstr(rest, ORW_FORMAT("%s:", self->terms[t].name));
@@ -132,12 +132,9 @@ static orw_status respell(orw_scores *self, const orw_config *config, const char
 static orw_status add_outcome(orw_scores *self, const orw_config *config, int t) {
     const orw_dictionary *version = self->matched.all[t];
     const char *kind = self->terms[t].name, *argument = self->terms[t].argument;
-    ORW_CALL(orw_dictionary_set(self->outcome, FIELD("identity", kind, argument), "%s",
-                                orw_dictionary_get(version, "identity")));
-    ORW_CALL(
-        orw_dictionary_set(self->outcome, FIELD("label", kind, argument), "%s", orw_dictionary_get(version, "label")));
-    ORW_CALL(orw_dictionary_set(self->outcome, FIELD("scores", kind, argument), "%s",
-                                orw_dictionary_get(version, "scores")));
+    for (const char *const *field = (const char *const[]){"identity", "label", "scores", NULL}; *field; field++)
+        ORW_CALL(orw_dictionary_set(self->outcome, FIELD(*field, kind, argument), "%s",
+                                    orw_dictionary_get(version, *field)));
     for (int k = 2; k < SPELT_KEYS; k++) { /* all terms share these keys: the first one spells them */
         const char *stored = orw_dictionary_get(version, spelt_keys[k]), *key = SPELLING(config, spelt_keys[k]);
         if (stored && !orw_dictionary_get(self->outcome, key))
@@ -152,7 +149,7 @@ orw_status orw_scores_match(orw_scores *self, bool keep, const char **changed) {
     const orw_config *config = self->host->config;
     int count, trained;
     *changed = self->new_parts;
-    ORW_CALL(orw_own_terms(config, self->terms, &count, &trained));
+    ORW_CALL(orw_external_terms(config, self->terms, &count, &trained));
     if (count == 0) return ORW_OK;
     for (int t = 0; t < count; t++)
         ORW_CALL(orw_blame(t < trained ? "reward" : "evaluate.rewards", find_version(self, config, t)));
@@ -192,7 +189,7 @@ orw_status orw_scores_verify(const orw_scores *self) {
         ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *now = NULL;
         ORW_CALL(orw_dictionary_create(&now));
         ORW_CALL(orw_parts_list(self->host, &self->terms[t], now));
-        orw_parts_differ(self->found.all[t], now, parts);
+        orw_versions_differ(self->found.all[t], now, parts);
     }
     if (!*parts) return ORW_OK;
     return orw_error(ORW_ERR_INPUT,

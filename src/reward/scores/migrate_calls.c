@@ -1,7 +1,6 @@
 /* migrate_calls.c - the designs that version 0.4.0 has scored since a run's checkpoint. That version drew them again
  * when it resumed, which this search would not. It left a line before each score, with a digest of the reward and the
  * run, or of the reward alone for the trial and the first evaluation. */
-#include <dirent.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -18,61 +17,40 @@ static uint64_t digest_of_run(const orw_place *place) {
 }
 
 typedef struct reader {
-    uint64_t reward, run; /* the two digests that a line may have */
+    uint64_t reward, run;  /* the two digests that a call may have */
+    orw_dictionary *files; /* with a call of this run; any other is another's, or was written by a later version */
+    bool wanted;           /* the last call has one of them */
     size_t size;
     float *design;
     orw_status (*found)(void *context, const float *design);
     void *context;
 } reader;
 
-/* *ours: has the file a call of this run? If so from the start, its designs are reported. */
-static orw_status read_calls(const reader *self, FILE *file, bool *ours) {
-    const bool reports = *ours;
-    ORW_LOCAL(orw_free) char *line = NULL;
-    size_t capacity = 0;
-    bool wanted = false;
-    rewind(file);
-    while (getline(&line, &capacity, file) > 0) {
-        char *rest;
-        const uint64_t checksum = strtoull(line, &rest, 16);
-        if (checksum != orw_digest(rest, strlen(rest), 0)) continue;
-        const uint64_t digest = strtoull(rest, &rest, 16);
-        if (strcmp(rest, "\tcall\n") == 0) {
-            wanted = digest == self->run || digest == self->reward;
-            *ours = *ours || digest == self->run;
-        } else if (wanted && reports) {
-            rest = strchrnul(rest + (*rest != '\0'), '\t'); /* behind the score */
-            for (size_t k = 0; k < self->size; k++) self->design[k] = strtof(rest, &rest);
-            if (orw_digest(self->design, self->size * sizeof(float), self->reward) == digest)
-                ORW_CALL(self->found(self->context, self->design));
-        }
-    }
-    return ORW_OK;
+static orw_status note_file(void *context, const orw_cache_line *line) {
+    const reader *self = context;
+    return line->is_call && line->digest == self->run ? orw_dictionary_set(self->files, line->path, "yes") : ORW_OK;
 }
 
-static int is_visible(const struct dirent *entry) {
-    return *entry->d_name != '.';
+static orw_status report_design(void *context, const orw_cache_line *line) {
+    reader *self = context;
+    if (line->is_call || line->first)
+        self->wanted = line->is_call && (line->digest == self->run || line->digest == self->reward);
+    if (line->is_call || !self->wanted || !orw_dictionary_get(self->files, line->path)) return ORW_OK;
+    char *rest = strchrnul(line->rest + (*line->rest != '\0'), '\t'); /* behind the score */
+    for (size_t k = 0; k < self->size; k++) self->design[k] = strtof(rest, &rest);
+    const bool of_reward = orw_digest(self->design, self->size * sizeof(float), self->reward) == line->digest;
+    return of_reward ? self->found(self->context, self->design) : ORW_OK;
 }
 
-/* A file without a call of this run is another's, or was written by a later version. */
 orw_status orw_scores_migrate_calls(const orw_rewards *rewards, const orw_place *run,
                                     orw_status (*found)(void *context, const float *design), void *context) {
-    const char *folder = ORW_FORMAT("%s/scores", rewards->scores->folder);
     const uint64_t key = rewards->part[0].key;
     const size_t size = rewards->scores->budget.size;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
     ORW_LOCAL(orw_free) float *design = calloc(size, sizeof *design);
-    ORW_LOCAL(orw_free) struct dirent **names = NULL;
     if (!design) return orw_error(ORW_ERR_SYSTEM, "no memory for a design");
-    const reader self = {key, key ^ digest_of_run(run), size, design, found, context};
-    const int count = scandir(folder, &names, is_visible, alphasort);
-    orw_status status = ORW_OK;
-    for (int i = 0; i < count; i++) {
-        FILE *file = orw_open_plain(ORW_FORMAT("%s/%s", folder, names[i]->d_name));
-        bool ours = false;
-        if (file && status == ORW_OK) status = read_calls(&self, file, &ours);
-        if (ours && status == ORW_OK) status = read_calls(&self, file, &ours);
-        if (file) fclose(file);
-        free(names[i]);
-    }
-    return status;
+    ORW_CALL(orw_dictionary_create(&files));
+    reader self = {key, key ^ digest_of_run(run), files, false, size, design, found, context};
+    ORW_CALL(orw_cache_read(rewards->scores, note_file, &self));
+    return orw_dictionary_size(files) ? orw_cache_read(rewards->scores, report_design, &self) : ORW_OK;
 }

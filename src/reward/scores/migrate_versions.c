@@ -7,6 +7,7 @@
 #include "base/textfile.h"
 #include "inside.h"
 #include "model/latent.h"
+#include "reward/external.h"
 #include "reward/imports.h"
 
 /* "KEY=VALUE" into text[ORW_FORMATTED], with the value that a stored configuration has, or else `preset`. */
@@ -35,7 +36,7 @@ static orw_status forget_files(orw_dictionary *version) {
     for (int i = 0; i < orw_dictionary_size(version); i++) {
         const char *key, *value;
         orw_dictionary_at(version, i, &key, &value);
-        if (strncmp(key, ORW_PART "file", strlen(ORW_PART "file")) == 0)
+        if (begins_with(key, ORW_PART "file"))
             ORW_CALL(orw_dictionary_set(version, key, "%s", ORW_FORMAT("unknown%s", strchr(value, ' '))));
     }
     return ORW_OK;
@@ -79,7 +80,7 @@ static orw_status infer_versions(orw_scores *self, const char *result, const orw
     ORW_LOCAL(orw_free) float *values = NULL;
     orw_reward_term terms[2 * ORW_MOST_REWARDS];
     int count, trained;
-    if (orw_own_terms(stored, terms, &count, &trained) != ORW_OK || count == 0) return ORW_OK;
+    if (orw_external_terms(stored, terms, &count, &trained) != ORW_OK || count == 0) return ORW_OK;
     if (orw_scores_budget(self)) ORW_CALL(orw_model_load(result, &network, &values, NULL));
     const orw_columns *columns = network ? orw_network_columns(network) : NULL;
     for (int t = 0; t < count && (parents = strstr(parents, ORW_FORMAT(" %s ", terms[t].name))); t++) {

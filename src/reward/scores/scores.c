@@ -70,10 +70,6 @@ orw_status orw_scores_finish(orw_scores *self) {
 
 /* ---------------------------------------------------------------- the outcome of the match ---------------------- */
 
-const char *orw_spelling_of(const orw_config *config, const char *key) {
-    return orw_config_has(config, key) ? orw_config_raw(config, key) : "";
-}
-
 static const char *outcome(const orw_scores *self, const char *key) {
     return self ? orw_dictionary_get(self->outcome, key) : NULL;
 }
@@ -101,7 +97,7 @@ char *orw_scores_identity(const orw_scores *self, const orw_config *config, cons
     if (orw_config_derive(config, (const char *const[]){NULL}, &stored) != ORW_OK) return NULL;
     for (int k = 0; k < SPELT_KEYS; k++) {
         const char *key = spelt_keys[k], *value = outcome(self, SPELLING(config, key));
-        if (value && orw_config_has(config, key) && strcmp(value, orw_config_raw(config, key)) != 0 &&
+        if (value && strcmp(value, orw_config_raw(config, key)) != 0 &&
             orw_config_set(stored, ORW_FORMAT("%s=%s", key, value)) != ORW_OK)
             return NULL;
     }

@@ -2,8 +2,6 @@
  * version, from `reward` to `use`. Paragraphs are only appended, since jobs may share the folder; the latest one
  * counts. Between them a reward's processes append "read TAB SCORES DIGEST PATH" for each file that they read, which
  * becomes a part of the versions with that key of scores. */
-#include "versions.h"
-
 #include <errno.h>
 #include <fcntl.h>
 #include <inttypes.h>
@@ -12,7 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "base/local.h"
+#include "inside.h"
 
 void orw_versions_clear(orw_versions *versions) {
     for (int i = 0; i < versions->count; i++) orw_dictionary_destroy(&versions->all[i]);
@@ -28,19 +26,43 @@ orw_status orw_versions_add(orw_versions *versions, const orw_dictionary *versio
     return orw_dictionary_add(all[versions->count++], version);
 }
 
-orw_status orw_own_terms(const orw_config *config, orw_reward_term terms[2 * ORW_MOST_REWARDS], int *count,
-                         int *trained) {
-    *count = 0;
-    for (int list = 0; list < 2; list++) {
-        const char *key = list ? "evaluate.rewards" : "reward";
-        orw_reward_term all[ORW_MOST_REWARDS];
-        int found;
-        *trained = *count;
-        ORW_CALL(orw_reward_cut(key, orw_config_text(config, key), list, all, &found));
-        for (int i = 0; i < found; i++)
-            if (orw_is_choice("python|command|plugin", all[i].name)) terms[(*count)++] = all[i];
+/* ---------------------------------------------------------------- comparing ------------------------------------- */
+
+static const char *name_of(const char *value) {
+    const char *blank = strchr(value, ' ');
+    return blank ? blank + 1 : value;
+}
+
+/* The same words for an interpreter may lead to another path on another node, or after a project has moved. */
+static bool is_same_part(const char *key, const char *one, const char *other) {
+    if (strcmp(key, ORW_PART "python.interpreter") == 0 && strcmp(name_of(one), name_of(other)) == 0) return true;
+    return strncmp(one, other, ORW_PART_DIGEST) == 0 || begins_with(one, ORW_WRITTEN " ") ||
+           begins_with(other, ORW_WRITTEN " ");
+}
+
+/* The parts of `one` that `other` lacks or, unless they are `gone`, has with another digest. */
+static bool name_differences(const orw_dictionary *one, const orw_dictionary *other, bool gone, char *text) {
+    bool differ = false;
+    for (int i = 0; i < orw_dictionary_size(one); i++) {
+        const char *key, *value;
+        orw_dictionary_at(one, i, &key, &value);
+        const char *there = orw_dictionary_get(other, key);
+        if (!begins_with(key, ORW_PART) || (there && (gone || is_same_part(key, value, there)))) continue;
+        if (!there && (begins_with(key, ORW_PART ORW_ROLE_READ) || begins_with(key, ORW_PART ORW_ROLE_VARIABLE)))
+            continue;
+        differ = true;
+        if (text)
+            orw_append(text, ORW_FORMATTED, "%s%s%s", *text ? ", " : "", name_of(value),
+                       there  ? ""
+                       : gone ? " (removed)"
+                              : " (added)");
     }
-    return ORW_OK;
+    return differ;
+}
+
+bool orw_versions_differ(const orw_dictionary *before, const orw_dictionary *now, char *text) {
+    const bool changed = name_differences(now, before, false, text);
+    return name_differences(before, now, true, text) || changed;
 }
 
 /* ---------------------------------------------------------------- the key of scores ----------------------------- */
@@ -69,12 +91,11 @@ uint64_t orw_version_key(const char *scores, const char *columns) {
 
 /* On its first table, a version has the key that release 0.4.0 gave it. */
 orw_status orw_version_complete(orw_dictionary *version, const orw_config *config, const char *columns) {
-    const char *kind = orw_dictionary_get(version, "kind"),
-               *interpreter = orw_spelling_of(config, "python.interpreter");
+    const char *kind = orw_dictionary_get(version, "kind"), *interpreter = orw_config_raw(config, "python.interpreter");
     uint64_t key = add_text(add_text(add_text(0, interpreter), columns), kind);
     key = add_text(add_text(key, orw_dictionary_get(version, "identity")), orw_dictionary_get(version, "argument"));
     if (strcmp(kind, "python") == 0) ORW_CALL(orw_dictionary_set(version, "python.interpreter", "%s", interpreter));
-    ORW_CALL(orw_dictionary_set(version, "reward.files", "%s", orw_spelling_of(config, "reward.files")));
+    ORW_CALL(orw_dictionary_set(version, "reward.files", "%s", orw_config_raw(config, "reward.files")));
     return orw_dictionary_set(version, "scores", "%016" PRIx64, key ^ digest_meaning(columns));
 }
 
@@ -103,14 +124,25 @@ static orw_status add_read(orw_versions *versions, char *line) {
     return ORW_OK;
 }
 
+/* Copies the parts that `version` lacks. */
+static orw_status add_missing_parts(orw_dictionary *version, const orw_dictionary *from) {
+    for (int i = 0; i < orw_dictionary_size(from); i++) {
+        const char *key, *value;
+        orw_dictionary_at(from, i, &key, &value);
+        if (begins_with(key, ORW_PART) && !orw_dictionary_get(version, key))
+            ORW_CALL(orw_dictionary_set(version, key, "%s", value));
+    }
+    return ORW_OK;
+}
+
 /* The paragraphs of one version share the parts that were found between them. */
 static orw_status add_paragraph(orw_versions *versions, orw_dictionary *version) {
     for (int i = 0; i < versions->count; i++) {
         orw_dictionary *earlier = versions->all[i];
-        if (!has_scores(earlier, orw_dictionary_get(version, "scores")) || orw_parts_differ(earlier, version, NULL))
+        if (!has_scores(earlier, orw_dictionary_get(version, "scores")) || orw_versions_differ(earlier, version, NULL))
             continue;
-        ORW_CALL(orw_parts_complete(earlier, version));
-        ORW_CALL(orw_parts_complete(version, earlier));
+        ORW_CALL(add_missing_parts(earlier, version));
+        ORW_CALL(add_missing_parts(version, earlier));
     }
     return orw_versions_add(versions, version);
 }

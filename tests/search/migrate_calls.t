@@ -1,5 +1,5 @@
 #!/bin/sh
-# earlier.t - a search that version 0.4.0 began, and that was killed before any checkpoint, keeps the designs that it has paid for.
+# migrate_calls.t - a search that version 0.4.0 began, and that was killed before any checkpoint, keeps the designs that it has paid for.
 # shellcheck source=tests/tap.sh
 . "$ORW_ROOT/tests/tap.sh"
 no_mpi_daemon

@@ -1,5 +1,5 @@
-/* outside.c - what rewards that users bring have in common: files that they depend on, names, captions. */
-#include "outside.h"
+/* external.c - what external rewards have in common: files that they depend on, names, captions. */
+#include "external.h"
 
 #include <ctype.h>
 #include <errno.h>
@@ -12,6 +12,10 @@
 #include "table/tabular.h"
 
 enum { MOST_FILES = 96, LONGEST_CAPTION = 1 << 16 };
+
+bool orw_listed_file(const orw_config *config, int i, char path[ORW_PATH]) {
+    return i < orw_config_words(config, "reward.files", i, path, ORW_PATH);
+}
 
 /* A process asks for a file several times, and weights take long to read. */
 orw_status orw_reward_digest_file(const char *path, char digest[ORW_SHA256_TEXT]) {
@@ -37,30 +41,19 @@ orw_status orw_reward_digest_file(const char *path, char digest[ORW_SHA256_TEXT]
     return ORW_OK;
 }
 
-static orw_status add_digest(const char *path, char *all, size_t *used) {
-    ORW_CALL(orw_reward_digest_file(path, all + *used));
-    *used += ORW_SHA256_TEXT;
-    return ORW_OK;
+static orw_status add_digest(const char *path, char all[MOST_FILES][ORW_SHA256_TEXT], int *count) {
+    if (*count == MOST_FILES) return orw_error(ORW_ERR_INPUT, "found more than %d files, expected fewer", MOST_FILES);
+    return orw_reward_digest_file(path, all[(*count)++]);
 }
 
 orw_status orw_reward_digest_files(const orw_reward_host *host, const char *const *paths,
                                    char identity[ORW_REWARD_IDENTITY]) {
-    char all[MOST_FILES * ORW_SHA256_TEXT], path[ORW_PATH], digest[ORW_SHA256_TEXT];
-    const bool lists = host->config && orw_config_has(host->config, "reward.files");
-    const int listed = lists ? orw_config_words(host->config, "reward.files", 0, path, sizeof path) : 0;
-    int count = listed;
-    size_t used = 0;
-    for (const char *const *p = paths; *p; p++) count++;
-    if (count > MOST_FILES) return orw_error(ORW_ERR_INPUT, "reward.files: %d files, expected fewer", count);
-    for (; *paths; paths++) ORW_CALL(add_digest(*paths, all, &used));
-    for (int i = 0; i < listed; i++) {
-        orw_config_words(host->config, "reward.files", i, path, sizeof path);
-        if (add_digest(path, all, &used) == ORW_OK) continue;
-        char reason[512];
-        snprintf(reason, sizeof reason, "%s", orw_error_text());
-        return orw_error(ORW_ERR_INPUT, "reward.files: %s", reason);
-    }
-    ORW_CALL(orw_sha256_bytes(all, used, digest));
+    char all[MOST_FILES][ORW_SHA256_TEXT], path[ORW_PATH], digest[ORW_SHA256_TEXT];
+    int count = 0;
+    for (; *paths; paths++) ORW_CALL(add_digest(*paths, all, &count));
+    for (int i = 0; orw_listed_file(host->config, i, path); i++)
+        ORW_CALL(orw_blame("reward.files", add_digest(path, all, &count)));
+    ORW_CALL(orw_sha256_bytes(all, (size_t)count * sizeof *all, digest));
     snprintf(identity, ORW_REWARD_IDENTITY, "%.32s", digest);
     return ORW_OK;
 }

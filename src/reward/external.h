@@ -1,11 +1,15 @@
-/* outside.h - private: what rewards that users bring have in common. */
-#ifndef ORW_REWARD_OUTSIDE_H
-#define ORW_REWARD_OUTSIDE_H
+/* external.h - private: what the external rewards, python:, command: and plugin:, have in common. */
+#ifndef ORW_REWARD_EXTERNAL_H
+#define ORW_REWARD_EXTERNAL_H
 
 #include <time.h>
 
 #include "reward.h"
 
+/* Sets `path` to entry i of reward.files. Returns whether there is one. */
+bool orw_listed_file(const orw_config *config, int i, char path[ORW_PATH]);
+/* The file that an argument of python: names. */
+void orw_python_file(const char *argument, char path[ORW_REWARD_ARGUMENT]);
 orw_status orw_reward_digest_file(const char *path, char digest[ORW_SHA256_TEXT]);
 /* The identity that such a reward begins with: the content of these files (a NULL ends them) and of those that
  * reward.files lists. */
@@ -29,9 +33,9 @@ orw_status orw_reward_captions(const orw_reward_host *host, const orw_scored *sa
 orw_status orw_reward_column_names(const orw_reward_host *host, char **names);
 int orw_piece_asked(const orw_config *config);                    /* reward.piece; 0 without such a key */
 bool orw_on_nan_is(const orw_config *config, const char *choice); /* finetune.on_nan; false without such a key */
-const orw_reward_host *orw_plugin_host(const orw_reward *reward); /* of an open plugin: */
+const orw_reward_host *orw_plugin_host(const orw_reward *reward); /* of an open plugin */
 bool orw_trial_uses_zeros(const orw_reward_host *host);           /* for lack of real samples */
-/* Is a trial made on rows of zeros, which may be no valid design? So it is on a table whose rows are not at hand. */
+/* Is a trial made on zeros that may be no valid sample? So it is for points, and for rows without their table. */
 bool orw_trial_may_fail(const orw_reward_host *host);
 /* Before hours of work: an open reward is to score two made-up images, or two rows of the table. If it will get
  * batches, it scores four, and is refused where one's score depends on the others. */
