@@ -13,30 +13,12 @@
 #include "table.h"
 #include "totals.h"
 
-/* What the public structure has no room for stands behind it. */
-typedef struct typed_columns {
-    orw_columns columns;
-    orw_totals totals;
-    orw_array_shape shape;
-    orw_column_type types[];
-} typed_columns;
-
-const orw_column_type *orw_columns_types(const orw_columns *columns) {
-    return orw_columns_are_typed(columns) ? ((const typed_columns *)columns)->types : NULL;
-}
-
-const orw_totals *orw_columns_totals(const orw_columns *columns) {
-    static const orw_totals none;
-    return orw_columns_are_typed(columns) ? &((const typed_columns *)columns)->totals : &none;
-}
-
 bool orw_columns_are_typed(const orw_columns *columns) {
-    return json_object_get(columns->json, "types") != NULL;
+    return columns->types != NULL;
 }
 
 const orw_array_shape *orw_columns_shape(const orw_columns *columns) {
-    const orw_array_shape *shape = &((const typed_columns *)columns)->shape;
-    return shape->rank ? shape : NULL;
+    return columns->shape.rank ? &columns->shape : NULL;
 }
 
 size_t orw_columns_width(const orw_columns *columns) {
@@ -73,12 +55,11 @@ static bool take_numbers(const json_t *list, int count, double least, double *nu
     return json_array_size(list) == (size_t)count;
 }
 
-static orw_status take_totals(typed_columns *typed) {
-    const orw_columns *columns = &typed->columns;
-    orw_totals *totals = &typed->totals;
+static orw_status take_totals(orw_columns *columns) {
+    orw_totals *totals = columns->totals;
     ORW_CALL(orw_totals_parse(json_object_get(columns->json, "totals"), columns, totals));
     for (orw_total_part *part = totals->parts; part < totals->parts + totals->part_count; part++) {
-        part->type = &typed->types[part->column];
+        part->type = &columns->types[part->column];
         part->constant = columns->scale[part->column] == 0;
         if (orw_column_width(part->type) > 1)
             return orw_error(ORW_ERR_INPUT, "columns: expected numbers in column '%s', which is in a total",
@@ -87,24 +68,23 @@ static orw_status take_totals(typed_columns *typed) {
     return ORW_OK;
 }
 
-static orw_status take_shape(typed_columns *typed, const json_t *sizes) {
+static orw_status take_shape(orw_columns *columns, const json_t *sizes) {
     const size_t rank = json_array_size(sizes);
-    bool good = rank >= 1 && rank <= ORW_ARRAY_RANK && json_object_size(typed->columns.json) == 1;
-    for (json_int_t values = 1; good && (size_t)typed->shape.rank < rank;) {
-        const json_int_t size = json_integer_value(json_array_get(sizes, (size_t)typed->shape.rank));
+    bool good = rank >= 1 && rank <= ORW_ARRAY_RANK && json_object_size(columns->json) == 1;
+    for (json_int_t values = 1; good && (size_t)columns->shape.rank < rank;) {
+        const json_int_t size = json_integer_value(json_array_get(sizes, (size_t)columns->shape.rank));
         good = size >= 1 && size <= ORW_ARRAY_VALUES / values;
         values *= good ? size : 1;
-        typed->shape.size[typed->shape.rank++] = (int)size;
+        columns->shape.size[columns->shape.rank++] = (int)size;
     }
     if (!good)
         return orw_error(ORW_ERR_INPUT, "expected a shape of 1 to %d positive sizes, with at most %d values in all",
                          ORW_ARRAY_RANK, ORW_ARRAY_VALUES);
-    typed->columns.text = json_dumps(typed->columns.json, JSON_COMPACT);
-    return typed->columns.text ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a shape");
+    columns->text = json_dumps(columns->json, JSON_COMPACT);
+    return columns->text ? ORW_OK : orw_error(ORW_ERR_SYSTEM, "no memory for a shape");
 }
 
-static orw_status fill(typed_columns *typed) {
-    orw_columns *c = &typed->columns;
+static orw_status fill(orw_columns *c) {
     const json_t *types = json_object_get(c->json, "types");
     const json_t *names = json_object_get(c->json, "names"), *classes = json_object_get(c->json, "classes");
     const json_t *class_column = json_object_get(c->json, "class");
@@ -116,7 +96,8 @@ static orw_status fill(typed_columns *typed) {
         c->names = malloc((count + named) * sizeof *c->names);
         c->mean = malloc(2 * count * sizeof *c->mean);
         c->text = json_dumps(c->json, JSON_COMPACT);
-        if (!c->names || !c->mean || !c->text) return orw_error(ORW_ERR_SYSTEM, "no memory for %zu columns", count);
+        c->types = types ? calloc(count, sizeof *c->types) : NULL;
+        if (!c->names || !c->mean || !c->text || (types && !c->types)) return orw_error(ORW_ERR_SYSTEM, "no memory for %zu columns", count);
         c->class_names = c->names + count;
         c->scale = c->mean + count;
         c->class_column = json_string_value(class_column);
@@ -127,27 +108,28 @@ static orw_status fill(typed_columns *typed) {
            (!class_column || is_name(class_column));
     for (int i = 0; good && i < c->count; i++) {
         if (types && (json_array_size(types) != count ||
-                      !orw_column_from_json(json_array_get(types, (size_t)i), &typed->types[i])))
+                      !orw_column_from_json(json_array_get(types, (size_t)i), &c->types[i])))
             return orw_error(ORW_ERR_INPUT, "columns: expected a valid type for column '%s'", c->names[i]);
-        c->varying += width_of(c, types ? typed->types : NULL, i);
+        c->varying += width_of(c, c->types, i);
     }
-    if (good) return types ? take_totals(typed) : ORW_OK;
+    if (good) return types ? take_totals(c) : ORW_OK;
     return orw_error(ORW_ERR_INPUT, "columns: expected JSON with 1 to %d names, and a mean and a scale for each",
                      ORW_MOST_COLUMNS);
 }
 
 /* Takes `json` over, which may be NULL. */
 static orw_status of_json(json_t *json, orw_columns **columns) {
-    const size_t types = json_array_size(json_object_get(json, "types"));
-    typed_columns *typed = calloc(1, sizeof *typed + (types <= ORW_MOST_COLUMNS ? types : 0) * sizeof *typed->types);
-    *columns = (orw_columns *)typed;
-    if (!*columns) {
+    orw_columns *made = *columns = calloc(1, sizeof *made);
+    if (!made) {
         json_decref(json);
         return orw_error(ORW_ERR_SYSTEM, "no memory for columns");
     }
-    (*columns)->json = json;
+    made->json = json;
+    made->totals = calloc(1, sizeof *made->totals);
     const json_t *shape = json_object_get(json, "shape");
-    const orw_status status = shape ? take_shape(typed, shape) : fill(typed);
+    const orw_status status = !made->totals ? orw_error(ORW_ERR_SYSTEM, "no memory for columns")
+                              : shape       ? take_shape(made, shape)
+                                            : fill(made);
     if (status != ORW_OK) orw_columns_destroy(columns);
     return status;
 }
@@ -178,7 +160,9 @@ orw_status orw_columns_make(const orw_dataset *of, const char *const *names, con
 
 void orw_columns_destroy(orw_columns **columns) {
     if (!columns || !*columns) return;
-    orw_totals_clear(&((typed_columns *)*columns)->totals);
+    if ((*columns)->totals) orw_totals_clear((*columns)->totals);
+    free((*columns)->totals);
+    free((*columns)->types);
     json_decref((*columns)->json);
     free((*columns)->names);
     free((*columns)->mean);
@@ -207,7 +191,7 @@ static float decode(const orw_columns *columns, const orw_column_type *types, in
 }
 
 void orw_columns_standardise(const orw_columns *columns, int count, const float *rows, float *z) {
-    const orw_column_type *types = orw_columns_types(columns);
+    const orw_column_type *types = columns->types;
     for (int i = 0; i < count; i++)
         for (int c = 0; c < columns->count; z += width_of(columns, types, c++)) encode(columns, types, c, *rows++, z);
 }
@@ -220,23 +204,23 @@ static void keep_totals(const orw_columns *columns, const orw_column_type *types
         if (!isfinite(row[c])) return;
         t[c] = columns->mean[c] + (columns->scale[c] > 0 ? columns->scale[c] * (double)*z : 0);
     }
-    if (!orw_totals_keep(orw_columns_totals(columns), t, row, &unmet))
-        orw_totals_copy_example(orw_columns_totals(columns), row);
+    if (!orw_totals_keep(columns->totals, t, row, &unmet))
+        orw_totals_copy_example(columns->totals, row);
 }
 
 void orw_columns_restore(const orw_columns *columns, int count, const float *z, float *rows) {
-    const orw_column_type *types = orw_columns_types(columns);
+    const orw_column_type *types = columns->types;
     for (int i = 0; i < count; i++, z += columns->varying, rows += columns->count) {
         const float *cell = z;
         for (int c = 0; c < columns->count; cell += width_of(columns, types, c++))
             rows[c] = decode(columns, types, c, cell);
-        if (orw_columns_totals(columns)->count) keep_totals(columns, types, z, rows);
+        if (columns->totals->count) keep_totals(columns, types, z, rows);
     }
 }
 
 void orw_columns_quantise(const orw_columns *columns, const float *z, size_t first, size_t width, float *out) {
-    const orw_column_type *types = orw_columns_types(columns);
-    const bool coupled = orw_columns_totals(columns)->count > 0;
+    const orw_column_type *types = columns->types;
+    const bool coupled = columns->totals->count > 0;
     float cell[ORW_WIDEST_CODE] = {0}, row[ORW_MOST_COLUMNS];
     size_t start = 0;
     memcpy(out, z + first, width * sizeof *out);

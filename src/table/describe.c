@@ -5,7 +5,7 @@
 #include "typed.h"
 
 orw_column_type orw_column_shown_type(const orw_columns *columns, int c) {
-    const orw_column_type type = orw_columns_types(columns)[c];
+    const orw_column_type type = columns->types[c];
     if (columns->scale[c] > 0) return type;
     return (orw_column_type){
         .count = 1, .values = {(float)columns->mean[c]}, .labels = type.labels, .spellings = type.spellings};
@@ -18,7 +18,7 @@ char *orw_columns_describe_one(const orw_columns *columns, int c, char text[ORW_
 }
 
 void orw_columns_log_types(const orw_columns *columns) {
-    const orw_totals *totals = orw_columns_totals(columns);
+    const orw_totals *totals = columns->totals;
     json_t *omitted = json_object_get(columns->json, "omitted");
     if (!orw_columns_are_typed(columns)) return;
     orw_log("data: the columns' types (data.types corrects them, data.fix sets bounds and values):");
@@ -30,10 +30,10 @@ void orw_columns_log_types(const orw_columns *columns) {
 }
 
 void orw_columns_describe_changes(const orw_columns *columns, const orw_columns *before, char *text, size_t capacity) {
-    const orw_totals *totals = orw_columns_totals(columns);
+    const orw_totals *totals = columns->totals;
     json_t *omitted = json_object_get(columns->json, "omitted");
     int count = 0;
-    for (int k = orw_columns_totals(before)->count; k < totals->count; k++)
+    for (int k = before->totals->count; k < totals->count; k++)
         orw_append(text, capacity, "%sthe total %s", count++ ? ", " : "", ORW_TOTAL_TEXT(&totals->total[k]));
     for (int c = 0; c < columns->count; c++) {
         int b = 0;

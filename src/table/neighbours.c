@@ -14,7 +14,7 @@ static int categories_of(const orw_column_type *types, int c) {
 }
 
 int orw_columns_feature_count(const orw_columns *columns) {
-    const orw_column_type *types = orw_columns_types(columns);
+    const orw_column_type *types = columns->types;
     int count = 0;
     for (int c = 0; c < columns->count; c++)
         if (columns->scale[c] != 0) count += categories_of(types, c) ? categories_of(types, c) : 1;
@@ -33,7 +33,7 @@ static double feature_of(const orw_columns *columns, const orw_column_type *type
 }
 
 void orw_columns_features(const orw_columns *columns, const float *row, float *features) {
-    const orw_column_type *types = orw_columns_types(columns);
+    const orw_column_type *types = columns->types;
     for (int c = 0; c < columns->count; c++) {
         if (columns->scale[c] == 0) continue;
         for (int k = 0; k < categories_of(types, c); k++) *features++ = types[c].values[k] == row[c];
@@ -49,7 +49,7 @@ static bool may_take(const orw_column_type *types, bool discrete, const float *r
  * `discrete`, only categories and levels are. */
 static void take_columns(const orw_columns *columns, const float *donor, bool discrete, orw_stream *stream,
                          float *row) {
-    const orw_column_type *types = orw_columns_types(columns);
+    const orw_column_type *types = columns->types;
     const double more = 0.4;
     do {
         int count = 0, c = -1;
@@ -63,7 +63,7 @@ static void take_columns(const orw_columns *columns, const float *donor, bool di
 
 /* Steps of one random size, in some of the ordered columns. Zeros that stand apart stay. */
 static void shift_numbers(const orw_columns *columns, const float *row, orw_stream *stream, float *z) {
-    const orw_column_type *types = orw_columns_types(columns);
+    const orw_column_type *types = columns->types;
     const double least = 0.1, most = 1.5; /* standard deviations */
     const double step = least * pow(most / least, orw_stream_uniform(stream)), share = orw_stream_uniform(stream);
     for (int c = 0; c < columns->count; c++) {
@@ -85,7 +85,7 @@ orw_status orw_columns_mutate(const orw_columns *columns, const float *row, cons
     float *crossed = memcpy(z + columns->varying, row, bytes);
     if (kind & TAKES) take_columns(columns, donor, discrete, stream, crossed);
     memcpy(mutant, crossed, bytes);
-    if (kind == TAKES && (memcmp(mutant, row, bytes) == 0 || orw_columns_totals(columns)->count == 0)) return ORW_OK;
+    if (kind == TAKES && (memcmp(mutant, row, bytes) == 0 || columns->totals->count == 0)) return ORW_OK;
     orw_columns_standardise(columns, 1, crossed, z);
     if (kind & SHIFTS) shift_numbers(columns, crossed, stream, z);
     orw_columns_restore(columns, 1, z, mutant);

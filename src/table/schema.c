@@ -44,12 +44,12 @@ static bool is_named(const char *types, const char *name) {
 
 /* The types of the columns that a word may mean, and their totals; empty: there is none. */
 static char *describe_meant(const orw_columns *columns, const char *word, char text[ORW_FORMATTED]) {
-    const orw_totals *totals = orw_columns_totals(columns);
+    const orw_totals *totals = columns->totals;
     json_t *omitted = json_object_get(columns->json, "omitted");
     for (int c = 0; c < columns->count; c++) {
         if (!may_mean(word, columns->names[c])) continue;
-        orw_column_describe_kind(&orw_columns_types(columns)[c], text, ORW_FORMATTED);
-        orw_append(text, ORW_FORMATTED, " of %d;", orw_columns_types(columns)[c].count);
+        orw_column_describe_kind(&columns->types[c], text, ORW_FORMATTED);
+        orw_append(text, ORW_FORMATTED, " of %d;", columns->types[c].count);
         for (int k = 0; k < totals->part_count; k++)
             if (totals->parts[k].column == c) orw_append(text, ORW_FORMATTED, "part;");
     }
@@ -92,7 +92,7 @@ static void print_row(const char *name, const char *type, const char *found, con
 }
 
 static void print_column(const orw_columns *columns, int c, const orw_schema_corrections *corrections, FILE *out) {
-    const orw_totals *totals = orw_columns_totals(columns);
+    const orw_totals *totals = columns->totals;
     const orw_column_type type = orw_column_shown_type(columns, c);
     char kind[32] = "", found[ORW_FORMATTED];
     orw_column_describe_kind(&type, kind, sizeof kind);

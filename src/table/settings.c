@@ -120,7 +120,7 @@ static void inherit(orw_typed_column *column, const orw_columns *known) {
     }
     for (int c = 0; c < known->count; c++) {
         if (strcmp(known->names[c], column->name) != 0) continue;
-        column->type = orw_columns_types(known)[c];
+        column->type = known->types[c];
         column->declared = column->inherited = true;
     }
 }

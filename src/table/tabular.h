@@ -9,6 +9,11 @@
 
 enum { ORW_MOST_COLUMNS = 4000, ORW_COLUMN_NAME = 100 }; /* bytes of a name, at most */
 
+enum { ORW_ARRAY_RANK = 6, ORW_ARRAY_VALUES = 1 << 30 }; /* at most */
+typedef struct orw_array_shape {
+    int rank, size[ORW_ARRAY_RANK];
+} orw_array_shape;
+
 /* All that turns a flow's sample into a row. Read-only; everything in it is its own. */
 typedef struct orw_columns {
     int count, varying;       /* varying: those whose scale is not 0 */
@@ -18,7 +23,11 @@ typedef struct orw_columns {
     int classes;
     const char **class_names; /* [classes]; classes 0: they go by number */
     char *text;               /* all of this as JSON, as files carry it: equal columns have equal texts */
-    struct json_t *json;      /* private */
+    /* The rest is for this module alone. */
+    struct json_t *json;
+    struct orw_column_type *types; /* [count]; NULL: they have none */
+    struct orw_totals *totals;     /* never NULL */
+    orw_array_shape shape;         /* of rank 0 for a table */
 } orw_columns;
 /* ORW_ERR_INPUT where the text is not such a one. */
 orw_status orw_columns_parse(const char *text, orw_columns **columns);
@@ -64,10 +73,6 @@ orw_status orw_sheet_write(const orw_sheet *sheet, const char *path, bool decima
 
 /* Samples that are arrays are written and read as an orw_sheet, with one in each row, in C order. Their orw_columns
  * have a shape in place of named columns: `count` is 0, and `text` is such as {"shape":[2,24]}. */
-enum { ORW_ARRAY_RANK = 6, ORW_ARRAY_VALUES = 1 << 30 }; /* at most */
-typedef struct orw_array_shape {
-    int rank, size[ORW_ARRAY_RANK];
-} orw_array_shape;
 orw_status orw_columns_of_array(const char *shape, orw_columns **columns); /* "2,24"; else ORW_ERR_INPUT */
 const orw_array_shape *orw_columns_shape(const orw_columns *columns);      /* NULL: those of a table */
 size_t orw_columns_width(const orw_columns *columns);                      /* numbers in a row, of either kind */

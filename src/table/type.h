@@ -70,10 +70,4 @@ bool orw_column_set_domain(int count, const float *x, orw_column_type *type);
 const char *orw_column_identifier_sign(const char *name, bool first_column, int count, const float *x,
                                        const float *sorted, bool *likely);
 
-/* ---- columns.c */
-
-const orw_column_type *orw_columns_types(const orw_columns *columns); /* [count]; NULL: it has none */
-
-const struct orw_totals *orw_columns_totals(const orw_columns *columns);
-
 #endif

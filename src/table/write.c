@@ -85,7 +85,7 @@ static void print_class(const orw_columns *columns, float number, char separator
 
 void orw_sheet_print(const orw_sheet *sheet, char separator, char decimal, FILE *out) {
     const orw_columns *columns = sheet->columns;
-    const orw_column_type *types = orw_columns_types(columns);
+    const orw_column_type *types = columns->types;
     const size_t width = orw_columns_width(columns);
     print_header(sheet, separator, out);
     for (int i = 0; i < sheet->count; i++) {
