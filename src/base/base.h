@@ -71,9 +71,6 @@ orw_status orw_check_locale(void);
  * as it would have. SIGINT stays ignored where it was. */
 orw_status orw_signals_catch(void);
 bool orw_signals_asked(void); /* did one of them come? Ranks may differ: see orw_comm_asked */
-/* A process group that must not outlive this process (`ours`), or need not any more: where such a second signal ends us
- * it is killed first. Of more than 16 nothing is known. */
-void orw_signals_take_along(int group, bool ours);
 
 /* ---------------------------------------------------------------- log and progress ------------------------------ */
 

@@ -10,17 +10,6 @@ static const double together = 0.25; /* seconds within which two such signals ar
 static volatile sig_atomic_t asked, terminated;
 static volatile double when; /* of the first SIGTERM or SIGINT */
 
-enum { GROUPS = 16 };
-static volatile sig_atomic_t groups[GROUPS]; /* 0: free */
-
-void orw_signals_take_along(int group, bool ours) {
-    for (int g = 0; g < GROUPS; g++)
-        if (groups[g] == (ours ? 0 : group)) {
-            groups[g] = ours ? group : 0;
-            return;
-        }
-}
-
 static double now(void) {
     struct timespec time;
     clock_gettime(CLOCK_MONOTONIC, &time); /* async-signal-safe, as all here */
@@ -31,8 +20,6 @@ static void remember(int number) {
     asked = 1;
     if (number == SIGUSR1) return;
     if (terminated && now() - when > together) { /* the system's own answer, at once */
-        for (int g = 0; g < GROUPS; g++)
-            if (groups[g]) kill(-(pid_t)groups[g], SIGKILL);
         signal(number, SIG_DFL);
         raise(number);
         return;

@@ -96,10 +96,6 @@ bool orw_cli_ending_fits(const char *to, const char *one, const char *other) {
     return !dot || strcmp(dot, one) == 0 || (other && strcmp(dot, other) == 0);
 }
 
-bool orw_cli_is_plain(const char *to) {
-    return ends_with(to, "/") || ends_with(to, ".npy");
-}
-
 static bool same(const char *a, const char *b) {
     struct stat one, other;
     return stat(a, &one) == 0 && stat(b, &other) == 0 && one.st_dev == other.st_dev && one.st_ino == other.st_ino;

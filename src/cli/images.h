@@ -23,7 +23,6 @@ orw_status orw_cli_images_beside(const char *to, const char *name, char place[OR
 orw_status orw_cli_images_place(const char *to, const char *name, char place[ORW_OUTPUT]);
 /* Does the name end with one of these, or with none? `other` may be NULL. */
 bool orw_cli_ending_fits(const char *to, const char *one, const char *other);
-bool orw_cli_is_plain(const char *to); /* NAME.npy or NAME/: nothing but images */
 /* `to`: such a place. `about` goes into a samples file; NULL: nothing. */
 orw_status orw_cli_images_write(const char *to, const orw_dataset *images, const orw_dictionary *about);
 

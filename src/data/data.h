@@ -135,7 +135,6 @@ typedef struct orw_images {
         ORW_DATASET_KEYS
 #define ORW_IMAGES_KEY(key, preset, help, stage)                                                                       \
     { key, ORW_TEXT, "", preset, 0, 0, NULL, help, stage }
-extern const orw_option orw_images_options[]; /* with auto */
 /* By data.set; what was loaded goes into the provenance `about` with its digest and the names of its classes; one's own
  * images are told of, too. */
 orw_status orw_images_load(const orw_config *config, orw_dictionary *about, orw_images *images);
@@ -159,8 +158,6 @@ orw_status orw_png_write(const char *path, int height, int width, int channels, 
 /* Any PNG as pixels [H,W,4], red, green, blue, alpha, 8 bits each (palettes, grey, 16 bits are converted); sides of 1
  * to `longest_side` pixels. Damaged, truncated, larger: ORW_ERR_INPUT. The caller frees *pixels. */
 orw_status orw_png_read(const char *path, int longest_side, int *height, int *width, uint8_t **pixels);
-/* Any JPEG of grey or YCbCr as pixels [H,W,3], likewise; a file that libjpeg has to mend is refused. */
-orw_status orw_jpeg_read(const char *path, int longest_side, int *height, int *width, uint8_t **pixels);
 /* Bytes of pixels [H,W,C] as a JPEG file: grey or RGB, 4:2:0, all settings but the quality (1 to 100) libjpeg's
  * defaults, so that the size is Pillow's to the byte. The file itself is never kept. */
 orw_status orw_jpeg_bytes(int height, int width, int channels, int quality, const uint8_t *pixels, size_t *bytes);

@@ -8,8 +8,6 @@
 
 enum { HELD_OUT = 10 };
 
-const orw_option orw_images_options[] = {ORW_IMAGES_KEYS("auto"), {.key = NULL}};
-
 static orw_status split(orw_images *images) {
     orw_dataset *all = images->train;
     images->train = NULL;

@@ -48,23 +48,14 @@ bool orw_picture_is_white(const orw_picture *picture) {
     return seen->opacity < 242 * seen->count && seen->white >= 240 * seen->opacity;
 }
 
-static orw_status read_as_stored(orw_status (*decode)(FILE *, const char *, int, orw_picture *), const char *path,
-                                 int longest_side, int *height, int *width, uint8_t **pixels) {
+orw_status orw_png_read(const char *path, int longest_side, int *height, int *width, uint8_t **pixels) {
     orw_picture picture = {0};
     *pixels = NULL;
     FILE *file = fopen(path, "rb");
     if (!file) return orw_error(ORW_ERR_INPUT, "%s: cannot be opened: %s", path, strerror(errno));
-    ORW_CALL(finish(decode(file, path, longest_side, &picture), file, &picture));
+    ORW_CALL(finish(orw_png_decode(file, path, longest_side, &picture), file, &picture));
     *height = picture.height;
     *width = picture.width;
     *pixels = picture.pixels;
     return ORW_OK;
-}
-
-orw_status orw_png_read(const char *path, int longest_side, int *height, int *width, uint8_t **pixels) {
-    return read_as_stored(orw_png_decode, path, longest_side, height, width, pixels);
-}
-
-orw_status orw_jpeg_read(const char *path, int longest_side, int *height, int *width, uint8_t **pixels) {
-    return read_as_stored(orw_jpeg_decode, path, longest_side, height, width, pixels);
 }

@@ -10,7 +10,6 @@ struct orw_engine {
     size_t size;
     orw_tape *tape;
     orw_reducer *reducer;
-    bool asked;
 };
 
 orw_status orw_engine_create(const orw_comm *comm, const orw_plan *plan, size_t size, orw_engine **engine) {
@@ -69,13 +68,7 @@ orw_status orw_engine_gradient_slice(orw_engine *engine, const orw_partition *pa
 
 orw_status orw_engine_gradient(orw_engine *engine, orw_shard_loss loss, void *context, float *gradient) {
     ORW_CALL(orw_comm_agree(engine->comm, differentiate_shards(engine, loss, context)));
-    ORW_CALL(orw_reducer_finish(engine->reducer, gradient));
-    engine->asked = gradient[engine->size + ORW_REPORT_ASKED] != 0;
-    return ORW_OK;
-}
-
-bool orw_engine_asked(const orw_engine *engine) {
-    return engine->asked;
+    return orw_reducer_finish(engine->reducer, gradient);
 }
 
 double orw_engine_reduce_seconds(const orw_engine *engine) {

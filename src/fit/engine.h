@@ -6,7 +6,7 @@
 #include "parallel/partition.h"
 
 /* orw_engine_gradient, but only this rank's slice of *gradient is valid, and the report only behind the last slice. The
- * memory is the engine's, until its next gradient. orw_engine_asked is not updated. Collective. */
+ * memory is the engine's, until its next gradient. Collective. */
 orw_status orw_engine_gradient_slice(orw_engine *engine, const orw_partition *partition, orw_shard_loss loss,
                                      void *context, float **gradient);
 

@@ -36,12 +36,6 @@ orw_status orw_muon_room(const orw_network *network, float **room);
  * matrices with a side below 16 (those that read and write pixels) are left to AdamW. */
 orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
                          float *room);
-/* The same step to the last bit, from the same arguments on every rank, of which each orthogonalises a share of the
- * matrices. Collective. */
-orw_status orw_muon_step_together(const orw_comm *comm, orw_optimiser *optimiser, const orw_network *network,
-                                  float *values, float *gradient, float *room);
-/* Moments and step become part of the checkpoint; borrowed. */
-orw_status orw_optimiser_save_in(orw_optimiser *optimiser, orw_checkpoint *checkpoint);
 /* average += (1 - decay) (values - average): a number that does not change is its own average, to the last bit */
 void orw_moving_average(size_t size, double decay, const float *values, float *average);
 
@@ -65,9 +59,6 @@ void orw_engine_destroy(orw_engine **engine);
 /* gradient[P + ORW_REPORT_SLOTS] = mean over the global batch, the report slots behind the parameters. Collective. */
 orw_status orw_engine_gradient(orw_engine *engine, orw_shard_loss loss, void *context, float *gradient);
 double orw_engine_reduce_seconds(const orw_engine *engine); /* since creation */
-/* Had a signal asked any rank to stop when it computed its part of the last gradient? It travels with the gradient, so
- * all ranks say the same of the same update. */
-bool orw_engine_asked(const orw_engine *engine);
 
 /* ---------------------------------------------------------------- anything fitted from data --------------------- */
 

@@ -150,37 +150,9 @@ void orw_muon_move(orw_optimiser *optimiser, const orw_network *network, orw_sli
     }
 }
 
-/* Moves what is left to AdamW, and this rank's matrices. Of the others it keeps the momentum. */
-static orw_status step_share(int rank, int ranks, orw_optimiser *optimiser, const orw_network *network, float *values,
-                             float *gradient, float *room) {
-    matrix_shares shares = shares_of(network, ranks);
-    ORW_CALL(orw_optimiser_advance(optimiser, gradient));
-    for (int i = 0; i < orw_network_parameter_count(network); i++) {
-        const orw_parameter *parameter = orw_network_parameter(network, i);
-        const double work = work_of(network, i);
-        if (work == 0 || next_owner(&shares, work) == rank)
-            move_parameter(optimiser, parameter, values, gradient, room);
-        else
-            add_momentum(parameter->count, optimiser->moment1 + parameter->offset, gradient + parameter->offset);
-    }
-    return ORW_OK;
-}
-
 orw_status orw_muon_step(orw_optimiser *optimiser, const orw_network *network, float *values, float *gradient,
                          float *room) {
-    return step_share(0, 1, optimiser, network, values, gradient, room);
-}
-
-orw_status orw_muon_step_together(const orw_comm *comm, orw_optimiser *optimiser, const orw_network *network,
-                                  float *values, float *gradient, float *room) {
-    matrix_shares shares = shares_of(network, orw_comm_size(comm));
-    ORW_CALL(step_share(orw_comm_rank(comm), orw_comm_size(comm), optimiser, network, values, gradient, room));
-    for (int i = 0; i < orw_network_parameter_count(network); i++) {
-        const orw_parameter *parameter = orw_network_parameter(network, i);
-        const double work = work_of(network, i);
-        if (work > 0)
-            ORW_CALL(orw_comm_broadcast_from(comm, next_owner(&shares, work), values + parameter->offset,
-                                             parameter->count * sizeof *values));
-    }
+    ORW_CALL(orw_optimiser_advance(optimiser, gradient));
+    orw_muon_move(optimiser, network, (orw_slice){.count = orw_network_size(network)}, values, gradient, room);
     return ORW_OK;
 }

@@ -152,9 +152,3 @@ void orw_moving_average(size_t size, double decay, const float *values, float *a
     else
         for (size_t i = 0; i < size; i++) average[i] += take * (values[i] - average[i]);
 }
-
-orw_status orw_optimiser_save_in(orw_optimiser *optimiser, orw_checkpoint *checkpoint) {
-    ORW_CALL(orw_checkpoint_add_floats(checkpoint, "moment1", optimiser->moment1, optimiser->size));
-    ORW_CALL(orw_checkpoint_add_floats(checkpoint, "moment2", optimiser->moment2, optimiser->size));
-    return orw_checkpoint_add_integers(checkpoint, "step", &optimiser->step, 1);
-}

@@ -34,7 +34,7 @@ orw_status orw_trainer_gather_average(const orw_trainer *trainer); /* collective
  * failure too. The outcome is agreed. Collective. */
 orw_status orw_trainer_finish(orw_trainer *trainer, bool averaged, float **result);
 
-/* Add "values" and "average" to a checkpoint; add what orw_optimiser_save_in does. Not collective. */
+/* Add "values" and "average" to a checkpoint; add "moment1", "moment2" and "step". Not collective. */
 orw_status orw_trainer_save_weights_in(const orw_trainer *trainer, orw_checkpoint *checkpoint);
 orw_status orw_trainer_save_optimiser_in(const orw_trainer *trainer, orw_checkpoint *checkpoint);
 

@@ -200,11 +200,7 @@ static orw_status open_all(orw_metrics *self, const orw_metric_offer *offer) {
     return ORW_OK;
 }
 
-orw_status orw_metrics_open(const orw_observer *own, const orw_metric_offer *offer, orw_metrics **metrics) {
-    return orw_metrics_open_with(own, &(orw_metric_sources){.offer = *offer}, metrics);
-}
-
-orw_status orw_metrics_open_with(const orw_observer *own, const orw_metric_sources *sources, orw_metrics **metrics) {
+orw_status orw_metrics_open(const orw_observer *own, const orw_metric_sources *sources, orw_metrics **metrics) {
     orw_metrics *self = *metrics = calloc(1, sizeof *self);
     if (!self) return orw_error(ORW_ERR_SYSTEM, "no memory for metrics");
     if (own) self->own = *own;

@@ -147,8 +147,7 @@ bool orw_metrics_has(const orw_config *config, const char *name); /* by evaluate
 /* The experiment's own observer (NULL: none), and behind its columns those of evaluate.metrics. Borrows `own` and what
  * is offered. Not collective. */
 typedef struct orw_metrics orw_metrics;
-orw_status orw_metrics_open(const orw_observer *own, const orw_metric_offer *offer, orw_metrics **metrics);
-orw_status orw_metrics_open_with(const orw_observer *own, const orw_metric_sources *sources, orw_metrics **metrics);
+orw_status orw_metrics_open(const orw_observer *own, const orw_metric_sources *sources, orw_metrics **metrics);
 /* Tells them the shape of samples, which else is that of the test images. They answer with the lines "key = digest" of
  * their models, for the identity of what they measure; "" without any. */
 enum { ORW_METRICS_IDENTITY = 64 };

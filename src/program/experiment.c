@@ -95,7 +95,7 @@ static orw_status open_observer(orw_experiment *self) {
     if (self->observe) ORW_CALL(self->observe(self));
     const orw_metric_sources sources = {offer, self->images.train, self->program->about, &self->base_samples,
                                         &self->base_count};
-    ORW_CALL(orw_metrics_open_with(&self->observer, &sources, &self->metrics));
+    ORW_CALL(orw_metrics_open(&self->observer, &sources, &self->metrics));
     self->observer = *orw_metrics_observer(self->metrics);
     return ORW_OK;
 }

@@ -49,8 +49,8 @@ static orw_status load(const orw_space *space, const orw_config *config, const c
     ORW_LOCAL(orw_network_destroy) orw_network *base = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
     const bool trained = orw_file_exists(base_model) && orw_model_load(base_model, &base, &values, NULL) == ORW_OK;
-    return orw_tabular_load_trained(config, columns_of(space), flow_key, trained ? orw_network_columns(base) : NULL,
-                                    about, parts);
+    return orw_tabular_load(config, columns_of(space), flow_key, trained ? orw_network_columns(base) : NULL, about,
+                            parts);
 }
 
 static orw_status check_config(const orw_config *config) {

@@ -2,8 +2,8 @@
  * it, so that any HDF5 program may open it at any moment, locks and half-written rows do not exist, and a kill leaves
  * the rows before. The tables are small (a paper-length run has some megabytes), and writing is skipped when it has had
  * its share of the time. */
-#include "run.h"
 #include "model/torch.h"
+#include "store.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -156,25 +156,15 @@ orw_status orw_run_file_begin(const char *path, const orw_dictionary *provenance
     return status;
 }
 
-orw_status orw_run_file_create(const char *path, const orw_dictionary *provenance, const orw_config *config,
-                               orw_run_file **run) {
-    return orw_run_file_begin(path, provenance, config, 0, NULL, run);
-}
-
-bool orw_run_file_is_due(const orw_run_file *run) {
+static bool is_due(const orw_run_file *run) {
     return run->spent <= allowance + share * (orw_seconds() - run->created);
-}
-
-orw_status orw_run_file_write(orw_run_file *run, const orw_table *table) {
-    ORW_CALL(copy_table(run, table));
-    return orw_run_file_is_due(run) ? write_file(run, false) : ORW_OK;
 }
 
 /* The first update is never held back: it has the base model's evaluation, and a long round may follow. */
 orw_status orw_run_file_update(orw_run_file *run, int count, const orw_table *const *tables) {
     const double now = orw_seconds();
     const bool too_soon = run->writes > 1 && now - run->written < interval && run->spent > share * (now - run->created);
-    if (too_soon || !orw_run_file_is_due(run)) return ORW_OK; /* handing tables over takes as long as they are */
+    if (too_soon || !is_due(run)) return ORW_OK; /* handing tables over takes as long as they are */
     ORW_CALL(orw_run_file_hold(run, count, tables));
     return write_file(run, false);
 }

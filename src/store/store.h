@@ -65,12 +65,14 @@ double orw_table_get(const orw_table *table, int64_t row,
  * Timings go to tables whose name starts with "timing": those and /provenance are all that may differ between rank
  * counts. Opened by rank 0 only; not collective. */
 typedef struct orw_run_file orw_run_file;
-orw_status orw_run_file_create(const char *path, const orw_dictionary *provenance, const orw_config *config,
-                               orw_run_file **run);
-/* Brings the file to the table's rows: the file is written anew beside its place and renamed, so that anyone may open
- * it at any time. Rows are there at once unless writing has already taken more than 0.5 % of the run's time. */
-orw_status orw_run_file_write(orw_run_file *run, const orw_table *table);
-bool orw_run_file_is_due(const orw_run_file *run); /* would rows be written at once? */
+/* tables[count] are in the file from the start. */
+orw_status orw_run_file_begin(const char *path, const orw_dictionary *provenance, const orw_config *config, int count,
+                              const orw_table *const *tables, orw_run_file **run);
+/* Takes the tables' rows without writing them; orw_run_file_close will. */
+orw_status orw_run_file_hold(orw_run_file *run, int count, const orw_table *const *tables);
+/* Writes the file anew beside its place and renames it, so that anyone may open it at any time. Does nothing if writing
+ * has already taken more than 0.5 % of the run's time, or rows come faster than anyone reads them. */
+orw_status orw_run_file_update(orw_run_file *run, int count, const orw_table *const *tables);
 /* Writes the rows that were held back and makes the file durable. The run is gone afterwards whatever the status, which
  * is not ORW_OK when the file lacks rows. */
 orw_status orw_run_file_close(orw_run_file **run);

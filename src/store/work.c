@@ -6,7 +6,6 @@
 
 #include "base/local.h"
 #include "checkpoint_slices.h"
-#include "run.h"
 
 /* The code and the machine: whoever computed a result's every bit. */
 static orw_status tell_maker(const orw_dictionary *about, char **text) {

@@ -97,7 +97,8 @@ static orw_status fill(orw_columns *c) {
         c->mean = malloc(2 * count * sizeof *c->mean);
         c->text = json_dumps(c->json, JSON_COMPACT);
         c->types = types ? calloc(count, sizeof *c->types) : NULL;
-        if (!c->names || !c->mean || !c->text || (types && !c->types)) return orw_error(ORW_ERR_SYSTEM, "no memory for %zu columns", count);
+        if (!c->names || !c->mean || !c->text || (types && !c->types))
+            return orw_error(ORW_ERR_SYSTEM, "no memory for %zu columns", count);
         c->class_names = c->names + count;
         c->scale = c->mean + count;
         c->class_column = json_string_value(class_column);
@@ -107,8 +108,8 @@ static orw_status fill(orw_columns *c) {
            take_numbers(json_object_get(c->json, "scale"), c->count, 0, c->scale) &&
            (!class_column || is_name(class_column));
     for (int i = 0; good && i < c->count; i++) {
-        if (types && (json_array_size(types) != count ||
-                      !orw_column_from_json(json_array_get(types, (size_t)i), &c->types[i])))
+        if (types &&
+            (json_array_size(types) != count || !orw_column_from_json(json_array_get(types, (size_t)i), &c->types[i])))
             return orw_error(ORW_ERR_INPUT, "columns: expected a valid type for column '%s'", c->names[i]);
         c->varying += width_of(c, c->types, i);
     }
@@ -204,8 +205,7 @@ static void keep_totals(const orw_columns *columns, const orw_column_type *types
         if (!isfinite(row[c])) return;
         t[c] = columns->mean[c] + (columns->scale[c] > 0 ? columns->scale[c] * (double)*z : 0);
     }
-    if (!orw_totals_keep(columns->totals, t, row, &unmet))
-        orw_totals_copy_example(columns->totals, row);
+    if (!orw_totals_keep(columns->totals, t, row, &unmet)) orw_totals_copy_example(columns->totals, row);
 }
 
 void orw_columns_restore(const orw_columns *columns, int count, const float *z, float *rows) {

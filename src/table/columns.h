@@ -27,9 +27,10 @@ orw_status orw_columns_mutate(const orw_columns *columns, const float *row, cons
  * was trained on this table with these keys, the table gets its schema. `scored` (may be NULL) receives data.scores. */
 orw_status orw_tabular_open_trained(const char *name, const orw_config *config, const orw_columns *trained,
                                     orw_dataset **dataset, orw_score_list *scored);
-/* orw_tabular_load, which opens data.set so if no columns are `known`. */
-orw_status orw_tabular_load_trained(const orw_config *config, const orw_columns *known, const char *of,
-                                    const orw_columns *trained, orw_dictionary *about, orw_images *parts);
+/* As orw_images_load, of a table. `known` (may be NULL) are the columns of a model that the key `of` names: the table
+ * must have their names, and takes their standardisation. Otherwise it is opened as above. */
+orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of,
+                            const orw_columns *trained, orw_dictionary *about, orw_images *parts);
 
 /* The data.types that `other` was made with, if every column that this value or that of `columns` names has the same
  * type in both; otherwise NULL. Borrowed. */

@@ -234,8 +234,8 @@ static orw_status split(const orw_config *config, orw_images *parts) {
     return orw_dataset_hold_out(all, HELD_OUT, &parts->train, &parts->test);
 }
 
-orw_status orw_tabular_load_trained(const orw_config *config, const orw_columns *known, const char *of,
-                                    const orw_columns *trained, orw_dictionary *about, orw_images *parts) {
+orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of,
+                            const orw_columns *trained, orw_dictionary *about, orw_images *parts) {
     const char *name = orw_config_text(config, "data.set");
     orw_score_list *scored = &parts->scored;
     *parts = (orw_images){0};
@@ -247,9 +247,4 @@ orw_status orw_tabular_load_trained(const orw_config *config, const orw_columns 
     orw_dataset_tell(parts->train);
     ORW_CALL(split(config, parts));
     return orw_images_tell(parts, about);
-}
-
-orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of, orw_dictionary *about,
-                            orw_images *parts) {
-    return orw_tabular_load_trained(config, known, of, NULL, about, parts);
 }

@@ -45,10 +45,6 @@ bool orw_tabular_is_named(const char *name);   /* does it begin with "table:"? *
 orw_status orw_tabular_open(const char *name, const orw_config *config, orw_dataset **dataset);
 /* ORW_ERR_INPUT where one of these keys is given although the data set `name` is no table. */
 orw_status orw_tabular_check_keys(const orw_config *config, const char *name);
-/* As orw_images_load, of a table. `known` (may be NULL) are the columns of a model that the key `of` names: the table
- * must have their names, and takes their standardisation. */
-orw_status orw_tabular_load(const orw_config *config, const orw_columns *known, const char *of, orw_dictionary *about,
-                            orw_images *parts);
 
 /* ---------------------------------------------------------------- writing --------------------------------------- */
 

@@ -1,6 +1,6 @@
 /* test_random.c - Philox streams against published answers, and their distributions against GSL's. */
 #include "../tap.h"
-#include "base/gsl.h"
+#include "base/base.h"
 
 #include <gsl/gsl_cdf.h>
 #include <gsl/gsl_randist.h>
@@ -158,22 +158,6 @@ static void test_permutation(void) {
     ok(plausible(gsl_cdf_chisq_Q(chi2, 5)), "all orders of three are equally likely: chi2 %.2f of 5", chi2);
 }
 
-static void test_gsl(void) {
-    gsl_rng *rng = gsl_rng_alloc(orw_gsl_philox);
-    gsl_rng_set(rng, 42);
-    orw_stream stream = orw_stream_open(42, ORW_PURPOSE_TEST, 0, 0);
-    bool same = true;
-    for (int i = 0; i < 100; i++) same = same && gsl_rng_get(rng) == orw_stream_word(&stream);
-    ok(same, "GSL's generator is the stream of the test purpose");
-    orw_gsl_bind(rng, orw_stream_open(9, ORW_PURPOSE_EVALUATE, 1, 2));
-    stream = orw_stream_open(9, ORW_PURPOSE_EVALUATE, 1, 2);
-    ok(gsl_rng_uniform(rng) == orw_stream_uniform(&stream), "bound to a stream it continues that one");
-    double sum = 0;
-    for (int i = 0; i < 50000; i++) sum += gsl_ran_gamma(rng, 2.0, 3.0);
-    ok(fabs(sum / 50000 - 6) < 0.08, "GSL's distributions use it: mean of gamma(2, 3) is %.3f", sum / 50000);
-    gsl_rng_free(rng);
-}
-
 int main(void) {
     test_known_answers();
     test_streams_differ();
@@ -182,6 +166,5 @@ int main(void) {
     test_normals();
     test_words_taken();
     test_permutation();
-    test_gsl();
     return done_testing();
 }

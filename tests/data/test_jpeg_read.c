@@ -2,7 +2,7 @@
 #include "../jpeg.h"
 #include "../scratch.h"
 #include "../tap.h"
-#include "data/data.h"
+#include "data/picture.h"
 
 #include <string.h>
 
@@ -28,26 +28,25 @@ static size_t write_jpeg(const char *path, int channels, J_COLOR_SPACE space, bo
 
 /* Farthest that a pixel is off; -1: not read. */
 static int farthest(const char *path, int channels) {
-    uint8_t *pixels = NULL;
-    int height, width, most = 0;
-    if (orw_jpeg_read(path, 100, &height, &width, &pixels) != ORW_OK) {
+    orw_picture picture;
+    int most = 0;
+    if (orw_picture_read(path, 0, &picture) != ORW_OK) {
         diag("%s", orw_error_text());
         return -1;
     }
     for (int y = 0; y < high; y++)
         for (int x = 0; x < wide; x++)
             for (int c = 0; c < 3; c++) {
-                int off = abs(pixels[(y * wide + x) * 3 + c] - shade(y, x, channels == 3 ? c : 0));
+                int off = abs(picture.pixels[(y * wide + x) * 3 + c] - shade(y, x, channels == 3 ? c : 0));
                 if (off > most) most = off;
             }
-    free(pixels);
-    return height == high && width == wide ? most : -1;
+    free(picture.pixels);
+    return picture.height == high && picture.width == wide ? most : -1;
 }
 
-static bool refused(const char *path, int side, const char *why) {
-    uint8_t *pixels = NULL;
-    int height, width;
-    bool good = orw_jpeg_read(path, side, &height, &width, &pixels) == ORW_ERR_INPUT && !pixels &&
+static bool refused(const char *path, const char *why) {
+    orw_picture picture;
+    bool good = orw_picture_read(path, 0, &picture) == ORW_ERR_INPUT && !picture.pixels &&
                 strstr(orw_error_text(), why) && strstr(orw_error_text(), path);
     if (!good) diag("%s", orw_error_text());
     return good;
@@ -65,28 +64,33 @@ int main(void) {
     size_t size = write_jpeg(path, 3, JCS_RGB, true, bytes);
     off = farthest(path, 3);
     ok(off >= 0 && off <= 4, "progressive ones (off by %d at most)", off);
-    ok(refused(path, 39, "1 to 39 pixels"), "a side that is too long");
+    orw_picture picture = {0};
+    FILE *file = fopen(path, "rb");
+    if (!file) abort();
+    ok(orw_jpeg_decode(file, path, 39, &picture) == ORW_ERR_INPUT && strstr(orw_error_text(), "1 to 39 pixels"),
+       "a side that is too long");
+    fclose(file);
     int wrong = 0;
-    for (size_t cut = 0; cut < size - 2; cut += 7) wrong += !refused(scratch_write("cut.jpg", bytes, cut), 100, "JPEG");
+    for (size_t cut = 0; cut < size - 2; cut += 7) wrong += !refused(scratch_write("cut.jpg", bytes, cut), "JPEG");
     ok(wrong == 0, "none that is cut off is read as if it were whole (%d were)", wrong);
     static uint8_t baseline[1 << 16];
     const size_t data = write_jpeg(path, 3, JCS_RGB, false, baseline) - 2; /* without the end mark, which may lack */
-    for (size_t cut = 0; cut < data; cut++) wrong += !refused(scratch_write("cut.jpg", baseline, cut), 100, "JPEG");
+    for (size_t cut = 0; cut < data; cut++) wrong += !refused(scratch_write("cut.jpg", baseline, cut), "JPEG");
     ok(wrong == 0, "nor is one of a single scan (%d were)", wrong);
     write_jpeg(path, 4, JCS_CMYK, false, NULL);
-    ok(refused(path, 100, "neither grey nor of three colours"), "inks");
+    ok(refused(path, "neither grey nor of three colours"), "inks");
 
     /* The last scan again and again: a megabyte of these would keep a reader busy for hours. */
     size_t last = size, end = size - 2;
     while (last-- > 0 && !(bytes[last] == 0xff && bytes[last + 1] == 0xda)) {
     }
-    FILE *file = fopen(path, "wb");
+    file = fopen(path, "wb");
     if (!file) abort();
     fwrite(bytes, 1, end, file);
     for (int i = 0; i < 100; i++) fwrite(bytes + last, 1, end - last, file);
     fwrite(bytes + end, 1, 2, file);
     fclose(file);
-    ok(refused(path, 100, "scans") || refused(path, 100, "JPEG"), "a file of a hundred scans: %s", orw_error_text());
-    ok(refused("nowhere.jpg", 100, "cannot be opened"), "a file that is not there");
+    ok(refused(path, "scans") || refused(path, "JPEG"), "a file of a hundred scans: %s", orw_error_text());
+    ok(refused("nowhere.jpg", "cannot be opened"), "a file that is not there");
     return done_testing();
 }

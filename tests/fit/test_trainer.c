@@ -64,7 +64,9 @@ static oracle open_oracle(const orw_network *network) {
     must(orw_checkpoint_create(&self.checkpoint));
     must(orw_checkpoint_add_floats(self.checkpoint, "values", self.values, P));
     must(orw_checkpoint_add_floats(self.checkpoint, "average", self.average, P));
-    must(orw_optimiser_save_in(self.optimiser, self.checkpoint));
+    must(orw_checkpoint_add_floats(self.checkpoint, "moment1", self.optimiser->moment1, P));
+    must(orw_checkpoint_add_floats(self.checkpoint, "moment2", self.optimiser->moment2, P));
+    must(orw_checkpoint_add_integers(self.checkpoint, "step", &self.optimiser->step, 1));
     return self;
 }
 

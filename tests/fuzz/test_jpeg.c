@@ -1,14 +1,16 @@
 /* test_jpeg.c - a JPEG file. */
-#include "data/data.h"
+#include "data/picture.h"
 
 #include "fuzz.h"
 
 int LLVMFuzzerTestOneInput(const uint8_t *data, size_t size) {
-    int height = 0, width = 0;
-    uint8_t *pixels = NULL;
+    orw_picture picture = {0};
     const char *path = scratch_write("a.jpg", data, size);
-    if (fuzz_read(orw_jpeg_read(path, 1024, &height, &width, &pixels)))
-        fuzz_touch(pixels, (size_t)height * (size_t)width * 3);
-    free(pixels);
+    FILE *file = fopen(path, "rb");
+    if (!file) abort();
+    if (fuzz_read(orw_jpeg_decode(file, path, 1024, &picture)))
+        fuzz_touch(picture.pixels, (size_t)picture.height * (size_t)picture.width * 3);
+    fclose(file);
+    free(picture.pixels);
     return 0;
 }

@@ -289,7 +289,7 @@ static void test_unreadable(fixture *self) {
     bool good = orw_make_directories(place.directory) == ORW_OK && orw_dictionary_create(&about) == ORW_OK &&
                 orw_dictionary_set(about, "identity", "%s", place.identity) == ORW_OK;
     if (good && orw_comm_rank(self->comm) == 0) /* of another kind */
-        good = orw_run_file_create(path, about, NULL, &run) == ORW_OK && orw_run_file_close(&run) == ORW_OK;
+        good = orw_run_file_begin(path, about, NULL, 0, NULL, &run) == ORW_OK && orw_run_file_close(&run) == ORW_OK;
     orw_dictionary_destroy(&about);
     const orw_generator generator = {.height = 1, .width = 1, .channels = D, .draw = draw_point, .describe = describe};
     ok(good && orw_comm_agree(self->comm, ORW_OK) == ORW_OK &&

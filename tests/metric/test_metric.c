@@ -149,7 +149,7 @@ static void test_close(void) {
     orw_metrics *metrics = NULL;
     const bool opened = orw_config_create(&config, tables) == ORW_OK &&
                         orw_config_set(config, "evaluate.metrics=difference") == ORW_OK &&
-                        orw_metrics_open(NULL, &(orw_metric_offer){.config = config}, &metrics) == ORW_OK;
+                        orw_metrics_open(NULL, &(orw_metric_sources){.offer.config = config}, &metrics) == ORW_OK;
     orw_metrics_destroy(&metrics);
     ok(opened, "the state of a metric without close is left alone");
     orw_config_destroy(&config);

@@ -29,15 +29,16 @@ static orw_status save_run(const char *path, int state) {
     orw_dictionary_set(about, "state", "%d", state);
     orw_table_create("metrics", columns, &table);
     for (int i = 0; i < 3; i++) orw_table_append(table, (double[]){6 * state + i, state / 7.0});
-    orw_status status = orw_run_file_create(path, about, NULL, &run);
-    if (status == ORW_OK) status = orw_run_file_write(run, table);
+    orw_status status = orw_run_file_begin(path, about, NULL, 0, NULL, &run);
+    if (status == ORW_OK) status = orw_run_file_update(run, 1, (const orw_table *[]){table});
+    if (status == ORW_OK) status = orw_run_file_hold(run, 1, (const orw_table *[]){table});
     orw_status closed = orw_run_file_close(&run);
     orw_table_destroy(&table);
     orw_dictionary_destroy(&about);
     return status == ORW_OK ? closed : status;
 }
 
-/* A run file is written several times; without rows it is the one that orw_run_file_create makes. */
+/* A run file is written several times; without rows it is the one that orw_run_file_begin makes. */
 static int load_run(const char *path) {
     int found = 0, width;
     char **names;

@@ -100,7 +100,7 @@ int main(void) {
     check_damage(other);
     check_damage(path);
     orw_run_file *run;
-    orw_run_file_create(path, NULL, NULL, &run);
+    orw_run_file_begin(path, NULL, NULL, 0, NULL, &run);
     orw_run_file_close(&run);
     ok(orw_model_load(path, &loaded, &back, NULL) == ORW_ERR_INPUT &&
            strstr(orw_error_text(), "a run file, expected a model file"),
