@@ -16,6 +16,8 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#pragma GCC visibility push(default) /* so that HDF5, too, calls these functions in a test */
+
 static long fault_count, fault_at = -1; /* -1: ask the environment */
 static bool fault_loses;
 
@@ -138,3 +140,5 @@ static int fault_open(const char *name, const char *path, int flags, mode_t mode
     }
 OPEN(open)
 OPEN(open64)
+
+#pragma GCC visibility pop
