@@ -63,15 +63,24 @@ fails "none.conf" "no such file" orw run --out there none.conf
 cp "$ORW_ROOT/experiments/steering/smoke.conf" copy.conf
 is "$(orw run copy.conf --identities)" "$(steering copy.conf --identities)" "a copy of a profile is run by its driver"
 
-# ---- TorchCFM
+# ---- the same experiment, from a network of TorchCFM
 python=${ORW_PYTHON:-$ORW_ROOT/build/oracles/bin/python}
 [ -x "$python" ] || python=$(PATH=$own_path command -v python3)
 if "$python" -c 'import torch, torchcfm, safetensors' 2> /dev/null; then
-    OMP_NUM_THREADS=1 "$python" python.2 > torch.log 2>&1
-    report $? "the lines of Python: $(tail -n 1 torch.log)"
+    OMP_NUM_THREADS=1 "$python" > torch.log 2>&1 << 'END'
+from safetensors.torch import save_file
+from torchcfm.models.unet.unet import UNetModelWrapper
+
+net = UNetModelWrapper(dim=(1, 28, 28), num_channels=32, num_res_blocks=1, channel_mult=[1, 2], attention_resolutions="14")
+save_file({k: v.float().contiguous() for k, v in net.state_dict().items()}, "mine.safetensors",
+          {"model": "torchcfm.UNetModelWrapper", "in_channels": "1", "height": "28", "width": "28", "num_channels": "32",
+           "num_res_blocks": "1", "channel_mult": "1,2", "attention_resolutions": "14", "num_heads": "1"})
+END
+    report $? "TorchCFM saves its network: $(tail -n 1 torch.log)"
     sed -i "/^latent = /{n;d}" mine/my.conf
-    sh -e sh.8 > torch.log 2>&1
-    report $? "and what follows: $(tail -n 1 torch.log)"
+    orw import mine.safetensors mine.h5 > torch.log 2>&1 &&
+        orw run mine/my.conf --out results/torch --run main --set autoencoder.latent= --set data.set=none --set base.init=mine.h5 > torch.log 2>&1
+    report $? "which is imported and fine-tuned: $(tail -n 1 torch.log)"
 else
     skip "$python has no PyTorch, TorchCFM and safetensors: scripts/dev/oracles.sh installs them"
 fi

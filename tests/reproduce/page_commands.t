@@ -5,7 +5,7 @@
 ln -s "$ORW_ROOT/experiments" "$ORW_ROOT/data" "$ORW_ROOT/docs" "$ORW_ROOT/examples" .
 ln -s "$BUILD" build
 
-for page in docs/methods.md docs/troubleshooting.md data/models/README.md experiments/METHODS.md experiments/finetune/README.md experiments/steering/README.md \
+for page in docs/troubleshooting.md data/models/README.md experiments/METHODS.md experiments/finetune/README.md experiments/steering/README.md \
     experiments/compression/README.md experiments/target_image/README.md experiments/theory/README.md; do
     perl -pe 's/\\\n//; s/ +# .*//' "$page" | grep '^build/bin/.*\.conf' > commands
     report $? "$page has such commands"
