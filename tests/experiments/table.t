@@ -131,7 +131,7 @@ run $ORW_MPIRUN -n 3 "$orw" run my.conf --out killed
 like "$err" "goes on at round [1-5]" "a killed run goes on"
 is "$status $("$ORW_ROOT/scripts/same-results.sh" one killed 2>&1)" "0 " "on three ranks, to the same bits"
 
-methods=$("$orw" info | awk '/^[a-z]/ { on = $1 == "methods"; next } on { print $1 }' | paste -sd ,)
+methods=$("$orw" info | awk '/^[a-z]/ { on = $1 == "methods"; next } on && NF { print $1 }' | paste -sd ,)
 run "$orw" run my.conf --out one --set "run.main.method=$methods" --set sampler.kind=sde --set ddpo.clip=0.1 --set finetune.rounds=1 \
     --set evaluate.count=8
 is "$status $(find one -path '*-seed1/policy.h5' | wc -l | tr -d ' ')" "0 17" "every method runs" || tap_show stderr "$err"
