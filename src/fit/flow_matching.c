@@ -26,46 +26,6 @@ static bool succeeded(orw_tape *tape, orw_status status) {
     return status == ORW_OK;
 }
 
-/* The samples from `first` on under its condition that have no partner yet, in members[]; how many. */
-static int alike(const orw_flow_shard *shard, const int *partner, int first, int *members) {
-    const size_t width = (size_t)shard->condition_width, bytes = width * sizeof *shard->conditions;
-    int count = 0;
-    for (int i = first; i < shard->count; i++)
-        if (partner[i] < 0 && (!width || !memcmp(shard->conditions + (size_t)i * width,
-                                                 shard->conditions + (size_t)first * width, bytes)))
-            members[count++] = i;
-    return count;
-}
-
-static orw_status pair_alike(int count, size_t D, const int *members, const float *x0, const float *x1, float *room,
-                             int *found, int *partner) {
-    float *noise = room, *samples = room + (size_t)count * D;
-    for (int k = 0; k < count; k++) {
-        memcpy(noise + (size_t)k * D, x0 + (size_t)members[k] * D, D * sizeof *noise);
-        memcpy(samples + (size_t)k * D, x1 + (size_t)members[k] * D, D * sizeof *samples);
-    }
-    ORW_CALL(orw_coupling_optimal(count, D, noise, samples, found));
-    for (int k = 0; k < count; k++) partner[members[k]] = members[found[k]];
-    return ORW_OK;
-}
-
-/* Which x1 the noise of each sample flows to: one under the same condition, for whoever draws under a condition draws
- * from all noise, and not from the part of it that lies near such samples (Cheng and Schwing 2025, arXiv 2503.10636).
- */
-static bool pair(const orw_flow_shard *shard, bool optimal, orw_tape *tape, const float *x0, int *partner) {
-    const int n = shard->count;
-    for (int i = 0; i < n; i++) partner[i] = optimal ? -1 : i;
-    if (!optimal) return true;
-    int *members = orw_tape_scratch(tape, 2 * (size_t)n * sizeof *members);
-    float *room = orw_tape_scratch(tape, 2 * (size_t)n * shard->D * sizeof *room);
-    orw_status status = ORW_OK;
-    for (int i = 0; i < n && members && room && status == ORW_OK; i++)
-        if (partner[i] < 0)
-            status = pair_alike(alike(shard, partner, i, members), shard->D, members, x0, shard->x1, room, members + n,
-                                partner);
-    return succeeded(tape, status) && members && room;
-}
-
 orw_tensor *orw_flow_matching(const orw_flow_shard *shard, const orw_field *field, const orw_flow_law *law,
                               orw_tape *tape, float *gradient, float *report) {
     int count = shard->count;
@@ -74,8 +34,13 @@ orw_tensor *orw_flow_matching(const orw_flow_shard *shard, const orw_field *fiel
     float *u = orw_tape_scratch(tape, bytes);
     int *partner = orw_tape_scratch(tape, (size_t)count * sizeof *partner);
     if (!t || !xt || !u || !partner) return NULL;
-    for (int i = 0; i < count; i++) orw_path_noise(&law->time, &shard->stream[i], D, &t[i], xt + (size_t)i * D);
-    if (!pair(shard, law->optimal, tape, xt, partner)) return NULL;
+    for (int i = 0; i < count; i++) {
+        orw_path_noise(&law->time, &shard->stream[i], D, &t[i], xt + (size_t)i * D);
+        partner[i] = law->optimal ? ORW_UNPAIRED : i;
+    }
+    if (law->optimal &&
+        !orw_coupling_by_condition(tape, count, D, shard->condition_width, shard->conditions, xt, shard->x1, partner))
+        return NULL;
     for (int i = 0; i < count; i++) {
         float *x = xt + (size_t)i * D;
         orw_path_between(D, t[i], x, shard->x1 + (size_t)partner[i] * D, x, u + (size_t)i * D);

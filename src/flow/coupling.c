@@ -1,9 +1,11 @@
 /* coupling.c - minibatch optimal transport (Tong et al. 2024, Pooladian et al. 2023): which noise flows to which sample
  * of a shard. */
 #include "assignment.h"
+#include "base/local.h"
 
 #include <math.h>
 #include <stdlib.h>
+#include <string.h>
 
 /* x - its mean over the n points: the best assignment does not change when either side is shifted, and products of
  * centred numbers keep more digits. */
@@ -44,4 +46,29 @@ orw_status orw_coupling_optimal(int n, size_t D, const float *x0, const float *x
     ORW_CALL(blame(count, D, "x0", x0, status));
     ORW_CALL(blame(count, D, "x1", x1, status));
     return status;
+}
+
+bool orw_coupling_by_condition(orw_tape *tape, int n, size_t D, int width, const int *conditions, const float *x,
+                               const float *y, int *partner) {
+    int *members = orw_tape_scratch(tape, 2 * (size_t)n * sizeof *members);
+    float *some_x = orw_tape_scratch(tape, 2 * (size_t)n * D * sizeof *some_x);
+    if (!members || !some_x) return false;
+    int *found = members + n;
+    float *some_y = some_x + (size_t)n * D;
+    for (int first = 0; first < n; first++) {
+        if (partner[first] != ORW_UNPAIRED) continue;
+        int count = 0;
+        for (int i = first; i < n; i++) {
+            if (partner[i] != ORW_UNPAIRED) continue;
+            if (width && memcmp(conditions + i * width, conditions + first * width, (size_t)width * sizeof(int)) != 0)
+                continue;
+            memcpy(some_x + (size_t)count * D, x + (size_t)i * D, D * sizeof *x);
+            memcpy(some_y + (size_t)count * D, y + (size_t)i * D, D * sizeof *y);
+            members[count++] = i;
+        }
+        const orw_status status = orw_coupling_optimal(count, D, some_x, some_y, found);
+        if (status != ORW_OK) return orw_tape_fail(tape, status, "%s", ORW_FORMAT("%s", orw_error_text()));
+        for (int k = 0; k < count; k++) partner[members[k]] = members[found[k]];
+    }
+    return true;
 }

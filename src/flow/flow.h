@@ -154,7 +154,13 @@ void orw_path_between(size_t D, float t, const float *x0, const float *x1, float
  * partner[i] too, next to x1. Weights left in the old order are averaged away over the wrong samples.
  * ORW_ERR_NUMERIC names the first point that is not finite. n = 512, D = 784: some milliseconds. */
 orw_status orw_coupling_optimal(int n, size_t D, const float *x0, const float *x1, int *partner);
-/* The assignment under it, for any cost[n,n] (row i, column j at cost[i n + j]): partner[n] with least sum of
+/* The same among the points of each condition, conditions[n,width]: x_i goes with y_partner[i]. Whoever draws under a
+ * condition draws from all noise, not from the part near its samples (Cheng and Schwing 2025, arXiv 2503.10636). Only
+ * the points whose `partner` is ORW_UNPAIRED take part. False on failure (sticky in the tape). */
+enum { ORW_UNPAIRED = -1 };
+bool orw_coupling_by_condition(orw_tape *tape, int n, size_t D, int width, const int *conditions, const float *x,
+                               const float *y, int *partner);
+/* The assignment under both, for any cost[n,n] (row i, column j at cost[i n + j]): partner[n] with least sum of
  * cost[i, partner[i]]. `total` (may be NULL) receives that sum. ORW_ERR_NUMERIC unless all costs are within 1e30. */
 orw_status orw_coupling_assign(int n, const float *cost, int *partner, double *total);
 
