@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "fit.h"
 #include "reward/reward.h"
 
@@ -64,11 +65,28 @@ static orw_status describe(void *context, orw_dictionary *description) {
     return ORW_OK;
 }
 
+/* The same images in two classes, even and odd; *labels is the caller's to free. */
+static orw_status label_by_parity(orw_dataset *data, uint8_t **labels) {
+    if (!(*labels = malloc((size_t)data->count)))
+        return orw_error(ORW_ERR_SYSTEM, "no memory for %d labels", data->count);
+    for (int i = 0; i < data->count; i++) (*labels)[i] = data->labels[i] % 2;
+    data->labels = *labels;
+    data->classes = 2;
+    return ORW_OK;
+}
+
 orw_status orw_train_classifier(const orw_place *place, const char *section, const orw_dataset *data,
                                 const orw_dataset *test, orw_model *model) {
-    classification self = {.place = place, .section = section, .data = data, .test = test};
+    ORW_LOCAL(orw_free) uint8_t *labels = NULL;
+    ORW_LOCAL(orw_free) uint8_t *test_labels = NULL;
+    orw_dataset learnt = *data, tested = *test;
+    classification self = {.place = place, .section = section, .data = &learnt, .test = &tested};
     const orw_fit_recipe recipe = {&self, &self.field, describe, NULL, NULL, write_accuracy};
     ORW_CALL(orw_same_classes(data, test));
+    if (strcmp(section, "classifier_a") == 0 && orw_config_bool(place->config, "classifier_a.parity")) {
+        ORW_CALL(label_by_parity(&learnt, &labels));
+        ORW_CALL(label_by_parity(&tested, &test_labels));
+    }
     ORW_CALL(orw_order_open(orw_section_seed(place->config, section), data->count,
                             orw_section_batch(place->config, section), &self.order));
     orw_status status = orw_fit_section(place, section, 0, cross_entropy_loss, &self.update, &recipe, model);

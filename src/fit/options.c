@@ -77,8 +77,11 @@ const orw_option orw_pretrain_options[] = {
         OPTIMISER_OPTIONS(section, section, "3e-3", "50", "1", "1e-4", "0.999", "0.05")
 
 /* Two that differ in architecture, seed and order of the data: A gives the reward, B judges. */
-const orw_option orw_classifier_a_options[] = {CLASSIFIER_OPTIONS("classifier_a", "11", "8,16,32", "2", "average"),
-                                               {.key = NULL}};
+const orw_option orw_classifier_a_options[] = {
+    CLASSIFIER_OPTIONS("classifier_a", "11", "8,16,32", "2", "average"),
+    {"classifier_a.parity", ORW_BOOL, "", "false", 0, 0, NULL,
+     "learn only whether a label is even or odd, as the paper's classifier does", ORW_STAGE_LATER "classifier_a"},
+    {.key = NULL}};
 const orw_option orw_classifier_b_options[] = {CLASSIFIER_OPTIONS("classifier_b", "12", "16,32,48", "2", "stride"),
                                                {.key = NULL}};
 
@@ -93,6 +96,10 @@ const orw_option orw_finetune_options[] = {
      "each update takes so many of the round's samples, chosen by weight (importance sampling): the same gradient in "
      "expectation, and far "
      "cheaper where few samples have the weight. A multiple of parallel.shards, up to finetune.batch; 0: all of them",
+     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+    {"finetune.coupling", ORW_CHOICE, "", "independent", 0, 0, "independent|optimal",
+     "how noise and samples are paired; optimal: as by pretrain.coupling, and each sample keeps its weight. Only for "
+     "methods with the paper's loss, without the control variate",
      ORW_STAGE_LATER ORW_STAGE_FINETUNE},
     {"finetune.relabel", ORW_BOOL, "", "false", 0, 0, NULL,
      "with prompts and a minibatch: every sample is scored under every prompt, and teaches those that it fits",

@@ -31,9 +31,12 @@ void orw_pretraining_check_coupling(const orw_pretraining *self, bool optimal) {
         orw_config_has(config, "weight.control_variate") && orw_config_real(config, "weight.control_variate") > 0;
     const bool left_to_chance =
         orw_config_has(config, "sampler.kind") && strcmp(orw_config_text(config, "sampler.kind"), "sde") == 0;
-    if (!optimal || self->mode == ORW_MODE_VALIDATE || !(has_runs || varied || left_to_chance)) return;
+    const bool alike = orw_config_has(config, "finetune.coupling") &&
+                       strcmp(orw_config_text(config, "finetune.coupling"), "optimal") == 0;
+    if (!optimal || alike || self->mode == ORW_MODE_VALIDATE || !(has_runs || varied || left_to_chance)) return;
     orw_warn("pretrain.coupling: the base model learnt from optimally coupled pairs, fine-tuning pairs independently: "
-             "by that alone its samples lose variety, or leave where they should tend; expected independent");
+             "by that alone its samples lose variety, or leave where they should tend; expected independent, "
+             "or finetune.coupling = optimal");
 }
 
 int orw_conditions_known(const orw_network *network) {

@@ -30,6 +30,7 @@ orw_status orw_loop_settings_read(const orw_config *config, const orw_method *me
                                     .target_distance = orw_config_real(config, "finetune.target_distance"),
                                     .relabel = orw_config_bool(config, "finetune.relabel"),
                                     .muon = strcmp(orw_config_text(config, "finetune.optimiser"), "muon") == 0,
+                                    .coupled = strcmp(orw_config_text(config, "finetune.coupling"), "optimal") == 0,
                                     .time_name = orw_config_text(config, "finetune.time"),
                                     .precision = orw_config_text(config, "model.precision"),
                                     .weight.target_ess = orw_config_real(config, "weight.target_ess"),
@@ -58,6 +59,28 @@ const orw_source *orw_source_of(const orw_finetune_setup *setup) {
     return orw_is_best_of_n(setup->method) ? &orw_best_of_n_source : &orw_policy_source;
 }
 
+/* All but the plain weighted loss take a velocity for the mean of x1 - x0 over independent pairs, an error for a
+ * likelihood, or give several samples the same noise. */
+static orw_status check_coupling(const orw_loop_settings *settings, const orw_method *method, const orw_plan *plan) {
+    const int samples = settings->minibatch ? settings->minibatch : plan->batch;
+    if (!settings->coupled) return ORW_OK;
+    if (!orw_method_is_weighted_flow(method) || method->ratio_points || orw_is_best_of_n(method))
+        return orw_error(ORW_ERR_INPUT,
+                         "finetune.coupling: found optimal with the method %s; expected independent, or a method with "
+                         "the paper's loss, such as orw, offline or raft",
+                         method->name);
+    if (method->control_variate > 0)
+        return orw_error(ORW_ERR_INPUT,
+                         "finetune.coupling: found optimal with weight.control_variate = %g, which holds for "
+                         "independent pairs only; expected independent, or no control variate",
+                         method->control_variate);
+    if (samples >= 2 * plan->shards) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT,
+                     "parallel.shards: found %d for updates of %d samples, expected at most half as many with "
+                     "finetune.coupling = optimal, whose pairs are chosen within a shard",
+                     plan->shards, samples);
+}
+
 orw_status orw_loop_settings_of_run(const orw_finetune_setup *setup, orw_loop_settings *settings) {
     const orw_method *method = setup->method;
     const int prompts = setup->conditions.count, groups = prompts > 0 ? prompts : 1;
@@ -71,6 +94,7 @@ orw_status orw_loop_settings_of_run(const orw_finetune_setup *setup, orw_loop_se
         return orw_error(ORW_ERR_INPUT, "finetune.final_share: found 0 with finetune.decay_rounds, after which nothing "
                                         "would be learnt; expected a share above 0");
     ORW_CALL(orw_minibatch_check(settings, method, &plan));
+    ORW_CALL(check_coupling(settings, method, &plan));
     return settings->relabel ? orw_relabel_check(method, &plan, settings->minibatch, prompts) : ORW_OK;
 }
 

@@ -118,6 +118,8 @@ static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, in
         .count = shard.count,
         .D = batch->D,
         .conditions = shard.conditions,
+        .condition_width = shard.conditions ? batch->condition_width : 0,
+        .coupled = state->settings.coupled,
         .guidance = state->settings.sampler.solver.guidance,
         .solver = &state->settings.sampler.solver,
         .weight = shard.weight,

@@ -55,6 +55,30 @@ static bool damp(orw_terms *terms) {
     return terms->damping;
 }
 
+/* From the noise in xt to the points on its paths to x1. A coupling moves the noise and not the samples, so each keeps
+ * its weight. A sample that is not finite, and may yet be left out, keeps its noise. */
+static bool join_paths(orw_terms *terms, const float *x1) {
+    const size_t count = (size_t)terms->count, D = terms->D;
+    const float *noise = terms->xt;
+    int *partner = NULL;
+    if (terms->coupled) {
+        float *copy = orw_tape_scratch(terms->tape, count * D * sizeof *copy);
+        partner = orw_tape_scratch(terms->tape, count * sizeof *partner);
+        if (!copy || !partner) return false;
+        noise = memcpy(copy, terms->xt, count * D * sizeof *copy);
+        for (size_t i = 0; i < count; i++) partner[i] = ORW_UNPAIRED;
+        for (size_t k = 0; k < count * D; k++)
+            if (!isfinite(x1[k])) partner[k / D] = (int)(k / D);
+        if (!orw_coupling_by_condition(terms->tape, terms->count, D, terms->condition_width, terms->conditions, x1,
+                                       noise, partner))
+            return false;
+    }
+    for (size_t i = 0; i < count; i++)
+        orw_path_between(D, terms->t[i], noise + (partner ? (size_t)partner[i] : i) * D, x1 + i * D, terms->xt + i * D,
+                         terms->u + i * D);
+    return true;
+}
+
 bool orw_terms_draw(orw_terms *terms, uint64_t seed, int64_t update, int first, const float *x1,
                     const orw_rollout *rollout) {
     const size_t count = (size_t)terms->count, D = terms->D;
@@ -69,13 +93,12 @@ bool orw_terms_draw(orw_terms *terms, uint64_t seed, int64_t update, int first, 
     for (size_t i = 0; i < count; i++) {
         orw_stream stream = orw_stream_open(seed, ORW_PURPOSE_GRADIENT, (uint32_t)update,
                                             (uint32_t)(first + orw_terms_leader(terms, (int)i)));
-        if (on_path)
-            orw_path_point(terms->time, &stream, D, x1 + i * D, &terms->t[i], terms->xt + i * D, terms->u + i * D);
+        if (on_path) orw_path_noise(terms->time, &stream, D, &terms->t[i], terms->xt + i * D);
         if (rollout) terms->chosen[i] = choose_step(rollout, &stream);
         if (rollout) terms->within[i] = (float)orw_stream_uniform(&stream);
         if (!on_path) take_step(terms, rollout, terms->chosen[i], i);
     }
-    return !on_path || damp(terms); /* the probability of a step needs the velocity itself */
+    return !on_path || (join_paths(terms, x1) && damp(terms)); /* the probability of a step needs the velocity itself */
 }
 
 /* Steps are chosen evenly, but need not be equally long (solver.shift): the step, and the share of it, that lie as far

@@ -26,6 +26,8 @@ struct orw_terms {
     float *t, *xt, *u;                         /* [count], [count,D], [count,D] */
     float *gain, *deviation, *log_probability; /* [count] of a rollout's step; NULL on the path */
     const int *conditions;
+    int condition_width;
+    bool coupled;             /* noise and samples are paired by optimal transport (finetune.coupling) */
     double guidance;          /* of the samples, and so of v, v_old and v_ref */
     const orw_solver *solver; /* whose clipping they have likewise; NULL: none */
     const orw_time_law *time;

@@ -1,4 +1,4 @@
-# ranks.t - optimal coupling in pre-training and the adaptive solver in fine-tuning, both per shard, give the same bits on any number
+# ranks.t - optimal coupling in pre-training and fine-tuning and the adaptive solver, all per shard, give the same bits on any number
 # of ranks; the evaluations of v are counted over all of them.
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
@@ -16,7 +16,7 @@ is $? 0 "independent coupling, midpoint steps: the smoke profile cut short"
 for ranks in 1 3; do
     # shellcheck disable=SC2086
     $launcher -n $ranks "$program" "$config" $short --set pretrain.coupling=optimal --set solver.kind=adaptive --set solver.tolerance=1e-3 \
-        --out "ranks$ranks" > "ranks$ranks.log" 2>&1
+        --set finetune.coupling=optimal --set classifier_a.parity=true --out "ranks$ranks" > "ranks$ranks.log" 2>&1
     is $? 0 "optimal coupling, adaptive steps on $ranks ranks: $(tail -n 1 "ranks$ranks.log")"
 done
 base=target_image/base/model.h5
@@ -29,6 +29,20 @@ is "$(digest ranks3/$run/policy.h5)" "$(digest ranks1/$run/policy.h5)" "the same
 "$orw" export ranks1/$run/run.h5 metrics > one.tsv
 "$orw" export ranks3/$run/run.h5 metrics > three.tsv
 is "$(cat three.tsv)" "$(cat one.tsv)" "the same metrics, evaluations of v included"
+! grep -q 'warning: pretrain.coupling' ranks1.log
+report $? "no warning where fine-tuning pairs as pre-training did"
+like "$("$orw" info ranks1/target_image/classifier_a/model.h5)" "@classes  *2$" "the reward's classifier knows only even and odd"
+refuses() { # refuses PATTERN WHAT OPTION...
+    pattern=$1 what=$2
+    shift 2
+    # shellcheck disable=SC2086
+    fails "$pattern" "optimal pairs are refused $what" "$program" "$config" $short --set finetune.coupling=optimal --out refused "$@"
+}
+for method in dpo nft tilt best_of_n; do
+    refuses "finetune.coupling: .*method $method" "for $method" --set weight.tau=1 --set sweep.orw= --set "sweep.$method=0"
+done
+refuses "finetune.coupling: .*weight.control_variate" "with the control variate" --set weight.control_variate=1
+refuses "parallel.shards: .*finetune.coupling" "where a shard has one sample" --set parallel.shards=4 --set finetune.minibatch=4
 # Methods that learn from steps left to chance: each sample's chance is its own stream's.
 for ranks in 1 2 3; do
     # shellcheck disable=SC2086
@@ -41,6 +55,7 @@ for which in flow_grpo-alpha0.1-seed1 ddpo-alpha0-seed1; do
     like "$one" "^[0-9a-f]\{16\}$" "$which: there is a policy"
     is "$(digest chance2/target_image/runs/$which/policy.h5) $(digest chance3/target_image/runs/$which/policy.h5)" "$one $one" "the same on two and three ranks"
 done
+# shellcheck disable=SC2086
 fails "sampler.kind: found ode.*flow_grpo.*sde" "with the ODE: refused" \
     "$program" "$config" $short --set sweep.orw= --set sweep.flow_grpo=0.1 --out refused
 [ ! -e refused/target_image/base ]

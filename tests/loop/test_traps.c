@@ -143,7 +143,7 @@ static void test_coupling(fixture *self) {
     diag("optimal pairs, weights that follow: correlation %.3f, mean %.3f", correlation, mean);
     ok(belongs(correlation), "and keeps them when they follow");
     /* On the line an optimal coupling makes x1 a function of x0. A weight on the pair then weighs x0 as well and leaves
-     * E[u | x_t] as it is: why fine-tuning couples independently. */
+     * E[u | x_t] as it is: why fine-tuning couples independently by default. */
     ok(fabs(mean) < 0.2, "yet weights on optimal pairs do not reweight the field");
 }
 
@@ -198,6 +198,46 @@ static void test_pairs(fixture *self) {
     if (!fixture_set(self, "parallel.shards=2")) ok(false, "the shards are set back");
 }
 
+/* finetune.coupling moves the noise: place i, where the weight stands, keeps sample i. On the line the optimal pairs
+ * are those in order. The last sample is not a number, as one that is left out may be. */
+static void test_coupled_pairs(void) {
+    enum { N = 41 };
+    float x1[N], noise[2][N];
+    int conditions[N], wrong = 0, foreign = 0, crossed[2] = {0};
+    orw_tape *tape = NULL;
+    orw_stream stream = orw_stream_open(11, ORW_PURPOSE_TEST, 0, 0);
+    orw_stream_normals(&stream, x1, N);
+    x1[N - 1] = NAN;
+    for (int i = 0; i < N; i++) conditions[i] = i % 2;
+    bool good = orw_tape_create(&tape) == ORW_OK;
+    for (int optimal = 0; optimal < 2 && good; optimal++) {
+        orw_terms terms = {.tape = tape,
+                           .count = N,
+                           .D = 1,
+                           .conditions = conditions,
+                           .condition_width = 1,
+                           .coupled = optimal,
+                           .groups = 2};
+        float *x0 = noise[optimal];
+        orw_tape_begin(tape, false);
+        good = orw_terms_draw(&terms, 7, 0, 0, x1, NULL);
+        for (int i = 0; i < N - 1 && good; i++) {
+            x0[i] = terms.xt[i] - terms.t[i] * terms.u[i];
+            wrong += !(fabsf(x0[i] + terms.u[i] - x1[i]) < 1e-5f);
+            for (int j = i % 2; j < i; j += 2) crossed[optimal] += (x0[i] - x0[j]) * (x1[i] - x1[j]) < 0;
+        }
+    }
+    for (int i = 0; i < N - 1 && good; i++) {
+        int uses = 0;
+        for (int j = i % 2; j < N - 1; j += 2) uses += fabsf(noise[1][j] - noise[0][i]) < 1e-5f;
+        foreign += uses != 1;
+    }
+    ok(good && wrong == 0, "a coupled sample stays beside its weight (%d do not)", wrong);
+    ok(good && foreign == 0, "each noise is used once, under its own condition (%d are not)", foreign);
+    ok(good && crossed[0] > 0 && crossed[1] == 0, "and no two paths cross, where %d did", crossed[0]);
+    orw_tape_destroy(&tape);
+}
+
 /* ---------------------------------------------------------------- the behaviour policy -------------------------- */
 
 /* Mean reward, which is the mean, after three refreshes' worth of rounds; NaN when the run fails. */
@@ -223,12 +263,16 @@ static void test_refresh(fixture *self) {
     ok(fabs(one - 0.6) < 0.15, "one round moves the mean by tau a sigma^2");
     ok(fabs(online - 1.8) < 0.4, "three online rounds by three times that");
     ok(fabs(stale - 0.6) < 0.2 && stale < 0.5 * online, "a policy that is never refreshed stays at one step");
+    const double paired =
+        fixture_set(self, "finetune.coupling=optimal") ? mean_after_rounds(self, "paired", true, 30) : NAN;
+    ok(fabs(paired) < 0.2, "with optimal pairs the loop, too, hardly moves the mean on the line: %.3f", paired);
 }
 
 static void tests(fixture *self) {
     if (!ok(still_field(self), "a field that stands still")) return;
     test_coupling(self);
     test_pairs(self);
+    test_coupled_pairs();
     test_refresh(self);
 }
 
