@@ -26,7 +26,7 @@ const orw_option text_image_options[] = {
      "samples of each final policy per prompt of prompts.others", "others"},
     {"evaluate.embeddings", ORW_BOOL, "", "false", 0, 0, NULL,
      "also measure variety as the paper does, in the dual encoder's image embeddings: the column embedding_distance",
-     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+     ORW_STAGE_EVALUATE},
     ORW_REWARD_KEY("alignment"),
     {"run.adapters", ORW_BOOL, "", "false", 0, 0, NULL,
      "train low-rank adapters, not all weights; set by `adapters` in a group", ORW_STAGE_FINETUNE},

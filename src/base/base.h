@@ -119,10 +119,6 @@ orw_status orw_dictionary_ints(const orw_dictionary *dictionary, const char *key
 
 /* ---------------------------------------------------------------- configuration --------------------------------- */
 
-/* Before a stage: the key is younger than results that people keep, which were made as its preset says. An identity has
- * it only where it is another. It gives way to a key of that name which a program declares itself. */
-#define ORW_STAGE_LATER "+"
-
 /* A configuration of the same keys with the values of `from`, but for `overrides`, "section.name=value" each, ending
  * with NULL: what one run of a sweep, or one look at a policy, has of its own. Destroy it like any other. */
 orw_status orw_config_derive(const orw_config *from, const char *const *overrides, orw_config **derived);
@@ -131,8 +127,8 @@ bool orw_config_is_set(const orw_config *config, const char *key);   /* by orw_c
 bool orw_config_is_given(const orw_config *config, const char *key); /* so, or by the file that was read */
 /* The key's declaration; NULL: it has none. */
 const orw_option *orw_config_option(const orw_config *config, const char *key);
-/* Asked about a key that is not declared before it is refused: does it stand for others, as sweep.tau does for a part
- * of sweep.over? Then the alias sets them and *taken. A derived configuration has it too. */
+/* Asked about a key that is not declared before it is refused: does it belong to a section that the user names, or
+ * stand for other keys? Then the alias takes it and sets *taken. A derived configuration has it too. */
 typedef orw_status (*orw_config_alias)(const void *context, orw_config *config, const char *origin, const char *key,
                                        const char *value, bool *taken);
 void orw_config_set_alias(orw_config *config, orw_config_alias alias, const void *context);

@@ -27,30 +27,42 @@ const orw_option *orw_config_option(const orw_config *config, const char *key) {
     return found ? found->option : NULL;
 }
 
-static bool is_younger(const orw_option *option) {
-    return option->stage && *option->stage == *ORW_STAGE_LATER;
-}
-
-/* A program may have had a key of its own before the library got one of that name. */
-static bool gives_way(const orw_option *option, const orw_option *const *tables) {
-    for (; is_younger(option) && *tables; tables++)
-        for (const orw_option *other = *tables; other->key; other++)
-            if (!is_younger(other) && strcmp(other->key, option->key) == 0) return true;
-    return false;
-}
-
 static orw_status declare(orw_config *config, const orw_option *option) {
     const char *dot = strchr(option->key, '.');
     if (!*option->key || dot == option->key || (dot && !dot[1]) || strlen(option->key) > 48) {
         return orw_error(ORW_ERR_INTERNAL, "key '%s' is not of the form section.name, or name", option->key);
     }
-    if (orw_config_find(config, option->key)) {
-        return orw_error(ORW_ERR_INTERNAL, "key '%s' is declared twice", option->key);
-    }
+    const setting *known = orw_config_find(config, option->key);
+    if (known)
+        return known->option == option ? ORW_OK
+                                       : orw_error(ORW_ERR_INTERNAL, "key '%s' is declared twice", option->key);
     setting *new = &config->settings[config->count];
     ORW_CALL(orw_config_parse(option, "default", option->preset, &new->text));
     new->option = option;
+    new->preset = option->preset;
     config->count++;
+    return ORW_OK;
+}
+
+static const orw_option *find_declaration(const orw_option *const *tables, const char *key) {
+    for (; *tables; tables++)
+        for (const orw_option *option = *tables; option->key; option++)
+            if (option->stage != orw_default_mark && strcmp(option->key, key) == 0) return option;
+    return NULL;
+}
+
+/* Keys have the order in which they are first named, which is that in the names of folders. */
+static orw_status declare_all(orw_config *config, const orw_option *const *tables) {
+    for (const orw_option *const *table = tables; *table; table++)
+        for (const orw_option *row = *table; row->key; row++) {
+            const orw_option *option = row->stage == orw_default_mark ? find_declaration(tables, row->key) : row;
+            if (!option) return orw_error(ORW_ERR_INTERNAL, "key '%s' has a default, but is not declared", row->key);
+            ORW_CALL(declare(config, option));
+        }
+    for (const orw_option *row = orw_former_defaults; row->key; row++) ORW_CALL(orw_config_take_default(config, row));
+    for (; *tables; tables++)
+        for (const orw_option *row = *tables; row->key; row++)
+            if (row->stage == orw_default_mark) ORW_CALL(orw_config_take_default(config, row));
     return ORW_OK;
 }
 
@@ -85,21 +97,19 @@ orw_status orw_config_create(orw_config **config, const orw_option *const *given
         orw_config_destroy(config);
         return orw_error(ORW_ERR_SYSTEM, "no memory for a configuration of %d keys", total);
     }
-    for (const orw_option *const *table = tables; *table; table++) {
-        for (const orw_option *option = *table; option->key; option++) {
-            orw_status status = gives_way(option, tables) ? ORW_OK : declare(new, option);
-            if (status == ORW_OK) continue;
-            orw_config_destroy(config);
-            return status == ORW_ERR_INPUT ? orw_error(ORW_ERR_INTERNAL, "%s", orw_error_text()) : status;
-        }
-    }
-    return ORW_OK;
+    const orw_status status = declare_all(new, tables);
+    if (status != ORW_OK) orw_config_destroy(config);
+    return status == ORW_ERR_INPUT ? orw_error(ORW_ERR_INTERNAL, "%s", orw_error_text()) : status;
 }
 
 static orw_status copy_values(const orw_config *from, orw_config *to) {
+    to->edition = from->edition;
     for (int i = 0; i < from->count; i++) {
         to->settings[i] = (setting){.option = from->settings[i].option,
+                                    .preset = from->settings[i].preset,
+                                    .former = from->settings[i].former,
                                     .text = strdup(from->settings[i].text),
+                                    .deferred = from->settings[i].deferred,
                                     .assigned = from->settings[i].assigned};
         to->count = i + 1;
         if (!to->settings[i].text) return orw_error(ORW_ERR_SYSTEM, "no memory for a configuration");
@@ -161,14 +171,6 @@ orw_status orw_config_assign(orw_config *config, const char *origin, const char 
     target->text = text;
     target->assigned = true;
     return ORW_OK;
-}
-
-orw_status orw_config_default(orw_config *config, const char *key, const char *value) {
-    setting *target = orw_config_find(config, key);
-    if (!target || target->assigned) return ORW_OK;
-    const orw_status status = orw_config_assign(config, "default", key, value);
-    target->assigned = false;
-    return status;
 }
 
 orw_status orw_config_set(orw_config *config, const char *assignment) {

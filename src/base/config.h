@@ -2,21 +2,26 @@
 #ifndef ORW_BASE_CONFIG_H
 #define ORW_BASE_CONFIG_H
 
+#include "config_defaults.h"
 #include "config_lines.h"
 
 enum { ORW_CONFIG_LINE = 4096 }; /* bytes that hold a name and a value, unless its key declares a maximum */
 
 typedef struct setting {
     const orw_option *option;
-    char *text;    /* the value in canonical form */
-    int line;      /* where the file being read gave it; 0: not yet */
-    bool set;      /* by orw_config_set */
-    bool assigned; /* by any file or call, also in the configuration that this one was derived from */
+    const char *preset;       /* its newest default in this program */
+    const orw_option *former; /* its first row of ORW_FORMER_DEFAULT; NULL: none */
+    char *text;               /* the value in canonical form */
+    int line;                 /* where the file being read gave it; 0: not yet */
+    bool set;                 /* by orw_config_set */
+    bool deferred;            /* by orw_config_defer */
+    bool assigned;            /* by any file or call, also in the configuration that this one was derived from */
 } setting;
 
 struct orw_config {
     setting *settings; /* in order of declaration */
     int count;
+    int edition;            /* of the defaults */
     orw_config_alias alias; /* NULL: none */
     const void *alias_context;
     orw_config_line **lines;
@@ -31,6 +36,8 @@ orw_status orw_config_parse(const orw_option *option, const char *origin, const 
 void orw_config_expectation(const orw_option *option, char *text, size_t capacity);
 setting *orw_config_find(const orw_config *config, const char *key); /* NULL: not declared */
 void orw_config_remove_line(orw_config *config, int i);              /* of config->lines */
+/* Takes a row of ORW_DEFAULT or ORW_FORMER_DEFAULT, if its key is declared. */
+orw_status orw_config_take_default(orw_config *config, const orw_option *row);
 
 /* Where the comment of a line begins, or else the line's end. */
 char *orw_config_comment(char *line);

@@ -11,12 +11,8 @@ static int by_key(const void *a, const void *b) {
     return strcmp((*x)->option->key, (*y)->option->key);
 }
 
-static bool is_later(const orw_option *option) {
-    return option->stage && strncmp(option->stage, ORW_STAGE_LATER, strlen(ORW_STAGE_LATER)) == 0;
-}
-
 bool orw_option_decides(const orw_option *option, const char *stages) {
-    const char *own = is_later(option) ? option->stage + strlen(ORW_STAGE_LATER) : option->stage;
+    const char *own = option->stage;
     if (!stages) return !own || strcmp(own, ORW_INCIDENTAL) != 0;
     for (const char *stage = own; stage; stage = strchr(stage, '|')) {
         char one[64];
@@ -25,16 +21,6 @@ bool orw_option_decides(const orw_option *option, const char *stages) {
         if (orw_is_choice(stages, one)) return true;
     }
     return !own;
-}
-
-/* A younger key only where it is not what its preset means, however that is written. */
-static bool is_told(const setting *s) {
-    char *preset = NULL;
-    if (!is_later(s->option)) return true;
-    const bool same =
-        orw_config_parse(s->option, "default", s->option->preset, &preset) == ORW_OK && strcmp(s->text, preset) == 0;
-    free(preset);
-    return !same;
 }
 
 char *orw_config_identity(const orw_config *config, const char *stages) {
@@ -49,7 +35,7 @@ char *orw_config_identity(const orw_config *config, const char *stages) {
     for (int i = 0; i < config->count; i++) sorted[i] = &config->settings[i];
     qsort(sorted, (size_t)config->count, sizeof *sorted, by_key);
     for (int i = 0; i < config->count; i++)
-        if (orw_option_decides(sorted[i]->option, stages) && is_told(sorted[i]))
+        if (orw_option_decides(sorted[i]->option, stages))
             fprintf(out, "%s = %s\n", sorted[i]->option->key, sorted[i]->text);
     free(sorted);
     if (fclose(out) == 0) return text;

@@ -31,7 +31,5 @@ const orw_option *orw_config_option_at(const orw_config *config, int i);
 const char *orw_config_nearest(const orw_config *config, const char *key); /* the declared key most like it */
 /* Parses and stores a value; `origin` goes into error messages. */
 orw_status orw_config_assign(orw_config *config, const char *origin, const char *key, const char *value);
-/* The same for a declared key that nobody has assigned; it stays unassigned. */
-orw_status orw_config_default(orw_config *config, const char *key, const char *value);
 
 #endif

@@ -46,7 +46,7 @@ static void print_help(const setting *s, bool first, FILE *out) {
     char type[256];
     describe_type(option, type, sizeof type);
     if (first) fprintf(out, "[%.*s]\n", (int)section_length(s), option->key);
-    fprintf(out, "  %s = %s%s%s\n      %s\n      %s\n", option->key, *option->preset ? option->preset : "(empty)",
+    fprintf(out, "  %s = %s%s%s\n      %s\n      %s\n", option->key, *s->preset ? s->preset : "(empty)",
             *option->unit ? " " : "", option->unit, option->help, type);
 }
 
@@ -62,7 +62,7 @@ static void print_row(const setting *s, bool first, FILE *out) {
     describe_type(option, type, sizeof type);
     fprintf(out, "| `%s` | ", option->key);
     print_cell(type, out);
-    fprintf(out, " | %s%s%s | ", *option->preset ? "`" : "", option->preset, *option->preset ? "`" : "");
+    fprintf(out, " | %s%s%s | ", *s->preset ? "`" : "", s->preset, *s->preset ? "`" : "");
     print_cell(option->unit, out);
     fputs(" | ", out);
     print_cell(option->help, out);

@@ -91,7 +91,8 @@ static void complete_solver(const orw_dictionary *about, const orw_solver *usual
 static orw_status find_usual_solver(const orw_network *network, const orw_dictionary *about, orw_solver *usual) {
     const char *identity = orw_dictionary_get(about, "identity");
     *usual = orw_solver_default(network);
-    if (identity && strstr(identity, "\nsolver.kind = ") && !strstr(identity, "\nsolver.clip = "))
+    if (identity && strstr(identity, "\nsolver.kind = ") &&
+        (!strstr(identity, "\nsolver.clip = ") || strstr(identity, "\nsolver.clip = 0\n")))
         usual->clip = usual->threshold = 0;
     if (!orw_dictionary_get(about, "run.name")) return ORW_OK;
     ORW_CALL(orw_solver_parse("midpoint", 8, usual));

@@ -116,25 +116,8 @@ typedef struct orw_images {
     char parents[256];     /* the line that names them in the identity of all that is learnt from them */
     orw_score_list scored; /* a table's distinct rows that have a score (data.scores) */
 } orw_images;
-/* "data.*" of an experiment whose data set is `preset` if nothing else is said. auto: CIFAR-10 where its files are
- * found, else sprites (their keys are orw_sprite_options of scenes/scenes.h). */
-#define ORW_IMAGES_KEYS(preset)                                                                                        \
-    ORW_IMAGES_KEY("data.set", preset,                                                                                 \
-                   "auto (CIFAR-10 where its files are found, else sprites), mnist, fashion, cifar10, drawn, "         \
-                   "sprites, folder:DIR, npy:IMAGES[,LABELS], hdf5:FILE:/SET[,/LABELS], idx:IMAGES[,LABELS]; in "      \
-                   "finetune also table:FILE",                                                                         \
-                   ORW_STAGE_DATA),                                                                                    \
-        ORW_IMAGES_KEY("data.test", "",                                                                                \
-                       "the test part, named likewise; empty: the data set's own or, where it has none, a tenth of "   \
-                       "it, of every class",                                                                           \
-                       ORW_STAGE_DATA),                                                                                \
-        ORW_IMAGES_KEY("data.directory", "",                                                                           \
-                       "where mnist, fashion or cifar10 lies; empty: $ORW_DATA/NAME, then data/NAME, then where "      \
-                       "Debian has it",                                                                                \
-                       ORW_INCIDENTAL),                                                                                \
-        ORW_DATASET_KEYS
-#define ORW_IMAGES_KEY(key, preset, help, stage)                                                                       \
-    { key, ORW_TEXT, "", preset, 0, 0, NULL, help, stage }
+/* "data.*" of an experiment. The keys of sprites are orw_sprite_options of scenes/scenes.h. */
+extern const orw_option orw_images_options[];
 /* By data.set; what was loaded goes into the provenance `about` with its digest and the names of its classes; one's own
  * images are told of, too. */
 orw_status orw_images_load(const orw_config *config, orw_dictionary *about, orw_images *images);

@@ -6,6 +6,20 @@
 
 #include "sets.h"
 
+const orw_option orw_images_options[] = {
+    {"data.set", ORW_TEXT, "", "auto", 0, 0, NULL,
+     "auto (CIFAR-10 where its files are found, else sprites), mnist, fashion, cifar10, drawn, sprites, folder:DIR, "
+     "npy:IMAGES[,LABELS], hdf5:FILE:/SET[,/LABELS], idx:IMAGES[,LABELS]; in finetune also table:FILE",
+     ORW_STAGE_DATA},
+    {"data.test", ORW_TEXT, "", "", 0, 0, NULL,
+     "the test part, named likewise; empty: the data set's own or, where it has none, a tenth of it, of every class",
+     ORW_STAGE_DATA},
+    {"data.directory", ORW_TEXT, "", "", 0, 0, NULL,
+     "where mnist, fashion or cifar10 lies; empty: $ORW_DATA/NAME, then data/NAME, then where Debian has it",
+     ORW_INCIDENTAL},
+    ORW_DATASET_KEYS,
+    {.key = NULL}};
+
 enum { HELD_OUT = 10 };
 
 static orw_status split(orw_images *images) {

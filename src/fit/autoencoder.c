@@ -4,13 +4,14 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/config_defaults.h"
 #include "base/local.h"
 #include "fit.h"
 #include "latents.h"
 #include "sections.h"
 
 #define SECTION "autoencoder"
-#define STAGE   ORW_STAGE_LATER ORW_STAGE_AUTOENCODER "|" ORW_STAGE_BASE
+#define STAGE   ORW_STAGE_AUTOENCODER "|" ORW_STAGE_BASE
 
 const orw_option orw_autoencoder_options[] = {
     {SECTION ".latent", ORW_INTS, "", "", 1, 1 << 20, NULL,
@@ -208,7 +209,7 @@ orw_status orw_train_autoencoder(const orw_place *place, const orw_dataset *data
 /* ---------------------------------------------------------------- is one asked for? ----------------------------- */
 
 bool orw_autoencoder_is_asked(const orw_config *config) {
-    return orw_config_option(config, SECTION ".latent") == orw_autoencoder_options &&
+    return orw_config_has(config, SECTION ".latent") &&
            (*orw_config_raw(config, SECTION ".latent") || orw_model_is_given(config, SECTION ".init"));
 }
 
@@ -235,9 +236,10 @@ static orw_status check_given_base(const orw_config *config) {
 orw_status orw_autoencoder_check_keys(const orw_config *config) {
     if (orw_autoencoder_is_asked(config))
         return orw_model_is_given(config, "base.init") ? check_given_base(config) : ORW_OK;
-    ORW_LOCAL(orw_free) char *changed = orw_config_identity(config, ORW_STAGE_AUTOENCODER);
-    const char *line = changed ? strstr(changed, SECTION ".") : NULL;
-    if (!line || orw_config_option(config, SECTION ".latent") != orw_autoencoder_options) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "found %.*s, but no autoencoder is trained; expected " SECTION ".latent with it",
-                     (int)strcspn(line, "\n"), line);
+    for (const orw_option *option = orw_autoencoder_options; option->key; option++)
+        if (orw_config_has(config, option->key) && !orw_config_is_default(config, option->key))
+            return orw_error(ORW_ERR_INPUT,
+                             "found %s = %s, but no autoencoder is trained; expected " SECTION ".latent with it",
+                             option->key, orw_config_raw(config, option->key));
+    return ORW_OK;
 }

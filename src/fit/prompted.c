@@ -84,15 +84,13 @@ const orw_option orw_prompted_options[] = {
      "prompts with a vertical bar between them, or file:PATH with a prompt a line. A text-to-image pipeline or a model "
      "of scenes reads them, and an orw.Flow keeps the conditions of these names. A U-Net gets an input for texts, as "
      "by orw condition, and clip.model reads them. Needs data.set = none",
-     ORW_STAGE_LATER ORW_STAGE_BASE},
+     ORW_STAGE_BASE},
     {"base.pace", ORW_INT, "", "4", 1, 1000, NULL,
-     "with base.prompts: the length of a prompt's vector, which sets how fast a new input learns",
-     ORW_STAGE_LATER ORW_STAGE_BASE},
+     "with base.prompts: the length of a prompt's vector, which sets how fast a new input learns", ORW_STAGE_BASE},
     {.key = NULL}};
 
 const char *orw_prompted_text(const orw_config *config) {
-    return orw_config_option(config, "base.prompts") == orw_prompted_options ? orw_config_text(config, "base.prompts")
-                                                                             : "";
+    return orw_config_has(config, "base.prompts") ? orw_config_text(config, "base.prompts") : "";
 }
 
 bool orw_prompted_is_asked(const orw_config *config) {

@@ -32,11 +32,11 @@ const orw_option orw_solver_options[] = {
     {"solver.clip", ORW_REAL, "", "0", 0, 1e9, NULL,
      "clip the predicted image, x + (1 - t) v, to this magnitude, in sampling and in the loss; 0: off. A diffusion "
      "model's default is what its scheduler does (docs/models.md)",
-     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+     ORW_STAGE_EVALUATE},
     {"solver.threshold", ORW_REAL, "", "0", 0, 1, NULL,
      "dynamic thresholding: clip to this quantile of the image's magnitudes, kept between 1 and solver.clip, and "
      "divide by it; 0: off. A diffusion model's default is what its scheduler does",
-     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+     ORW_STAGE_EVALUATE},
     {"sampler.kind", ORW_CHOICE, "", "ode", 0, 0, "ode|sde",
      "how flow_grpo and ddpo draw training samples; they need sde: stochastic steps, without guidance. Other methods "
      "and all evaluations use solver.*",

@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/config_defaults.h"
 #include "store/store.h"
 
 const orw_option orw_method_options[] = {
@@ -24,7 +25,7 @@ const orw_option orw_method_options[] = {
      "above the base model's. stable: b is at most the smallest weight plus alpha; for normalised weights. local: b is "
      "the expected weight at x_t; scores every sample again in every update, and can drift in long runs "
      "(docs/methods.md)",
-     ORW_STAGE_LATER ORW_STAGE_FINETUNE},
+     ORW_STAGE_FINETUNE},
     {"advantage.of", ORW_CHOICE, "", "prompt", 0, 0, "prompt|batch|exponential",
      "how rewards become advantages. prompt: standardised per prompt (over the batch if there are none); batch: over "
      "the batch; exponential: exp(tau r), as in orw. dgpo standardises within its groups",
@@ -102,7 +103,7 @@ orw_status orw_method_settle(const char *name, orw_config *config) {
     for (int i = 0; i < METHODS; i++)
         for (const orw_option *o = own[i]; o->key && strcmp(methods[i]->name, name) != 0; o++) {
             char assignment[160];
-            snprintf(assignment, sizeof assignment, "%s=%s", o->key, o->preset);
+            snprintf(assignment, sizeof assignment, "%s=%s", o->key, orw_config_preset(config, o->key));
             ORW_CALL(orw_config_set(config, assignment));
         }
     return ORW_OK;

@@ -7,8 +7,7 @@
 #include "judged.h"
 
 const orw_option orw_alike_options[] = {{"alike.images", ORW_INT, "images", "2000", 2, 1e6, NULL,
-                                         "metric alike: test images at most, evenly spread",
-                                         ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+                                         "metric alike: test images at most, evenly spread", ORW_STAGE_EVALUATE},
                                         {.key = NULL}};
 
 static const orw_column columns[] = {{"alike", "",

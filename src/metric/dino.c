@@ -9,16 +9,17 @@
 
 #include "base/local.h"
 
-#define STAGE ORW_STAGE_LATER ORW_STAGE_EVALUATE
 const orw_option orw_dino_options[] = {
     {"dino.model", ORW_TEXT, "", ORW_JUDGE_MODEL, 0, 0, NULL,
-     "metrics dino and prompts: a name that data/fetch knows, or a folder with DINOv2, SigLIP or CLIP", STAGE},
+     "metrics dino and prompts: a name that data/fetch knows, or a folder with DINOv2, SigLIP or CLIP",
+     ORW_STAGE_EVALUATE},
     {"dino.images", ORW_INT, "images", "1000", 0, 1e6, NULL,
-     "metric dino: test images at most, evenly spread; below 2: no distance", STAGE},
+     "metric dino: test images at most, evenly spread; below 2: no distance", ORW_STAGE_EVALUATE},
     {"dino.probe", ORW_TEXT, "", "auto", 0, 0, NULL,
      "metrics dino and prompts: the linear probe: cifar10, a file of orw probe, none; auto: cifar10 where it suits",
-     STAGE},
-    {"dino.class", ORW_TEXT, "", "", 0, 0, NULL, "metric dino: the class that samples should show, such as dog", STAGE},
+     ORW_STAGE_EVALUATE},
+    {"dino.class", ORW_TEXT, "", "", 0, 0, NULL, "metric dino: the class that samples should show, such as dog",
+     ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
 #define DINO(_)                                                                                                        \

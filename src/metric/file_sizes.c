@@ -7,7 +7,13 @@
 #include "judged.h"
 #include "wasserstein.h"
 
-const orw_option orw_file_sizes_options[] = {ORW_FILE_SIZES_KEYS(ORW_STAGE_LATER ORW_STAGE_EVALUATE), {.key = NULL}};
+const orw_option orw_file_sizes_options[] = {
+    {"quality.blank", ORW_REAL, "", "0.1", 0, 2, NULL,
+     "metric file_sizes: a sample is blank if its pixels' standard deviation (of a range of 2) is less",
+     ORW_STAGE_EVALUATE},
+    {"quality.named", ORW_REAL, "", "0.9", 0, 1, NULL,
+     "metric file_sizes: a sample is named if the judge gives one class at least this probability", ORW_STAGE_EVALUATE},
+    {.key = NULL}};
 
 enum { BYTES_MEAN, ABOVE_FLOOR, BLANK_SHARE, FRECHET, PAIRWISE, SLICED_W2, NAMED_SHARE, COLUMNS };
 #define QUALITY(_)                                                                                                     \

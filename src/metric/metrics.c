@@ -87,7 +87,7 @@ orw_status orw_metrics_check(const orw_config *config) {
     asked[find("dino")] |= asked[find("prompts")];
     for (int i = 0; i < ENTRIES; i++)
         for (const orw_option *option = own[i]; option->key; option++)
-            if (!asked[i] && orw_config_option(config, option->key) == option && orw_config_is_set(config, option->key))
+            if (!asked[i] && orw_config_is_set(config, option->key))
                 return orw_error(ORW_ERR_INPUT, "%s: found %s, but %s is not measured; expected it in evaluate.metrics",
                                  option->key, orw_config_raw(config, option->key), entries[i]->name);
     return ORW_OK;
@@ -186,7 +186,7 @@ static orw_status open_all(orw_metrics *self, const orw_metric_offer *offer) {
         const int i = turn < 0 ? first_of(offer->config) : turn;
         if (i == ENTRIES || !asked[i]) continue;
         asked[i] = false;
-        if (needs_sources(entries[i]) && (!self->sources.about || !orw_config_has(offer->config, "quality.blank")))
+        if (needs_sources(entries[i]) && !self->sources.about)
             return orw_error(ORW_ERR_INPUT, "evaluate.metrics: found %s, which this program cannot measure",
                              entries[i]->name);
         orw_metric *metric = &self->metric[self->count++];

@@ -89,24 +89,8 @@ orw_status orw_rows_nearest_of(const orw_dataset *test, const orw_dataset *train
 /* ORW_ERR_INPUT where a metric of images is asked for. */
 orw_status orw_metrics_take_rows(const orw_config *config);
 
-/* Keys of the metrics digits, file_sizes and sliced. Drivers whose stored runs have them declare them as well. */
-// clang-format off
-#define ORW_QUALITY_IMAGES(preset, least, stage)                                                                       \
-    {"quality.images", ORW_INT, "images", preset, least, 1e6, NULL,                                                    \
-     "metrics sliced, digits and file_sizes: most test images that distances are measured to", stage}
-#define ORW_SLICED_KEYS(stage)                                                                                         \
-    ORW_QUALITY_IMAGES("2000", 2, stage),                                                                              \
-    {"quality.directions", ORW_INT, "", "128", 1, 1e6, NULL, "projections of the sliced Wasserstein distances", stage}
-#define ORW_FILE_SIZES_KEYS(stage)                                                                                     \
-    {"quality.blank", ORW_REAL, "", "0.1", 0, 2, NULL,                                                                 \
-     "metric file_sizes: a sample is blank if its pixels' standard deviation (of a range of 2) is less", stage},       \
-    {"quality.named", ORW_REAL, "", "0.9", 0, 1, NULL,                                                                 \
-     "metric file_sizes: a sample is named if the judge gives one class at least this probability", stage}
-// clang-format on
-
 /* The register: a line for each metric NAME, which is a file src/metric/NAME.c with orw_metric_NAME and the table of
- * its own keys, orw_NAME_options, of stage ORW_STAGE_LATER ORW_STAGE_EVALUATE: by them results know what they were
- * measured with, and those that were made before stay what they are.
+ * its own keys, orw_NAME_options, of stage ORW_STAGE_EVALUATE: by them results know what they were measured with.
  * Columns begin with the metric's name, but for those of the first four, which need orw_metric_sources; a column
  * that two of these have stands in the table once. */
 #define ORW_METRICS(METRIC)                                                                                            \

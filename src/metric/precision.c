@@ -7,7 +7,7 @@
 
 const orw_option orw_precision_options[] = {{"precision.images", ORW_INT, "images", "2000", 4, 20000, NULL,
                                              "metric precision: test images at most, evenly spread",
-                                             ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+                                             ORW_STAGE_EVALUATE},
                                             {.key = NULL}};
 
 static const orw_column columns[] = {{"precision", "",

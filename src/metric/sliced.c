@@ -6,7 +6,12 @@
 #include "table/tabular.h"
 #include "wasserstein.h"
 
-const orw_option orw_sliced_options[] = {ORW_SLICED_KEYS(ORW_STAGE_LATER ORW_STAGE_EVALUATE), {.key = NULL}};
+const orw_option orw_sliced_options[] = {
+    {"quality.images", ORW_INT, "images", "2000", 2, 1e6, NULL,
+     "metrics sliced, digits and file_sizes: most test images that distances are measured to", ORW_STAGE_EVALUATE},
+    {"quality.directions", ORW_INT, "", "128", 1, 1e6, NULL, "projections of the sliced Wasserstein distances",
+     ORW_STAGE_EVALUATE},
+    {.key = NULL}};
 
 static const orw_column columns[] = {
     {"sliced_w2_images", "", "sliced squared W2 distance to test images; NaN: there are none"},

@@ -19,7 +19,6 @@
 #include "network.h"
 #include "tensor/deviation.h"
 
-#define STAGE    ORW_STAGE_LATER ORW_STAGE_BASE
 #define NORM_EPS 1e-5f
 #define PERIOD   0.02f /* t runs over [0, 1], so the frequencies run from 1 towards 50 */
 
@@ -174,9 +173,9 @@ orw_status orw_network_fold(const orw_network *network, float *values, orw_tape 
 
 const orw_option orw_resmlp_options[] = {
     {"model.mlp_width", ORW_INT, "", "192", 2, 1 << 14, NULL,
-     "hidden size of the residual MLP, which is the flow's network where samples are vectors", STAGE},
+     "hidden size of the residual MLP, which is the flow's network where samples are vectors", ORW_STAGE_BASE},
     {"model.mlp_blocks", ORW_INT, "blocks", "3", 1, 64, NULL,
-     "its residual blocks, of a layer norm and two layers each", STAGE},
+     "its residual blocks, of a layer norm and two layers each", ORW_STAGE_BASE},
     {.key = NULL}};
 
 orw_status orw_resmlp_describe(const orw_config *config, int dimension, orw_dictionary *description) {

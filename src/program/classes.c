@@ -262,7 +262,7 @@ static orw_status tell_class(void *context, const int *condition, char *text, si
 
 static orw_status check_prompts(const orw_config *config) {
     const char *data = orw_config_text(config, "data.set");
-    if (!orw_prompted_is_asked(config) && orw_config_has(config, "base.pace") && orw_config_is_set(config, "base.pace"))
+    if (!orw_prompted_is_asked(config) && orw_config_is_set(config, "base.pace"))
         return orw_error(ORW_ERR_INPUT, "base.pace: found %s without base.prompts, which alone reads it",
                          orw_config_raw(config, "base.pace"));
     if (!*orw_prompted_text(config) || strcmp(data, "none") == 0) return ORW_OK;

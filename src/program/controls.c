@@ -23,8 +23,7 @@ static bool needs_no_control(const orw_member *run) {
 /* Equal weights would leave the control variate no gradient. With a target for the effective sample size, a control
  * gives unequal weights to random samples instead (loop/adapt.c), so it gets one if its run has a fixed tau. */
 static bool needs_random_weights(const orw_config *run) {
-    return orw_config_has(run, "weight.target_ess") && orw_config_real(run, "weight.target_ess") == 0 &&
-           orw_config_real(run, "weight.control_variate") >= 1 &&
+    return orw_config_real(run, "weight.target_ess") == 0 && orw_config_real(run, "weight.control_variate") >= 1 &&
            strcmp(orw_config_text(run, "weight.control_limit"), "local") != 0;
 }
 

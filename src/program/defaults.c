@@ -1,23 +1,74 @@
-/* defaults.c - the defaults that depend on the base model. Up to version 0.5.0 these keys had their presets whatever
- * the model, and an experiment that was begun so keeps them: its runs stay complete, and go on as they began. */
+/* defaults.c - the defaults that an experiment has. It keeps those that it was begun with, so that its runs stay
+ * complete, go on as they began, and can be compared with those that are added. */
+#include <dirent.h>
+#include <stdlib.h>
+
 #include "flow/model_solver.h"
 #include "frame.h"
 #include "space/space.h"
 
-static const char mark[] = "defaults"; /* in the provenance of what is made with the model's */
+/* ---------------------------------------------------------------- editions -------------------------------------- */
 
-static orw_status use_presets(orw_config *config) {
+/* Of the first result in `folder` that has such a file; -1: there is none. */
+static int edition_in(const char *folder, const char *file) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    DIR *all = orw_dictionary_create(&about) == ORW_OK ? opendir(folder) : NULL;
+    int edition = -1;
+    for (const struct dirent *entry; all && edition < 0 && (entry = readdir(all));) {
+        const char *path = ORW_FORMAT("%s/%s/%s", folder, entry->d_name, file);
+        if (*entry->d_name == '.' || !orw_file_exists(path) || orw_run_file_provenance(path, about) != ORW_OK) continue;
+        edition = orw_dictionary_get(about, ORW_KEY_EDITION) ? atoi(orw_dictionary_get(about, ORW_KEY_EDITION)) : 0;
+    }
+    if (all) closedir(all);
+    return edition;
+}
+
+/* Runs come first, since a model may have been copied from another folder. */
+static int stored_edition(const char *output) {
+    const int of_runs = edition_in(ORW_FORMAT("%s/runs", output), "run.h5");
+    return of_runs >= 0 ? of_runs : edition_in(output, "run.h5");
+}
+
+static void log_kept(const orw_program *program, const orw_config *newest) {
+    char kept[ORW_FORMATTED] = "";
     const orw_option *option;
-    for (int i = 0; (option = orw_config_option_at(config, i)); i++)
-        if (orw_is_choice(ORW_KEYS_OF_MODEL, option->key))
-            ORW_CALL(orw_config_default(config, option->key, option->preset));
+    for (int i = 0; (option = orw_config_option_at(newest, i)); i++) {
+        const char *value = orw_config_raw(program->config, option->key);
+        if (strcmp(value, orw_config_raw(newest, option->key)) != 0)
+            orw_append(kept, sizeof kept, "%s%s = %s", *kept ? ", " : "", option->key, value);
+    }
+    if (*kept && !orw_is_dry_run(program->mode))
+        orw_log("%s keeps the defaults that it was begun with, %s; another --out gets today's", program->output, kept);
+}
+
+orw_status orw_program_keep_defaults(orw_program *program) {
+    ORW_LOCAL(orw_config_destroy) orw_config *newest = NULL;
+    if (orw_config_edition(program->config) == 0) return ORW_OK;
+    int edition = orw_comm_rank(program->comm) == 0 ? stored_edition(program->output) : -1;
+    ORW_CALL(orw_comm_broadcast(program->comm, &edition, sizeof edition));
+    if (edition < 0 || edition >= orw_config_edition(program->config)) return ORW_OK;
+    ORW_CALL(orw_config_derive(program->config, (const char *const[]){NULL}, &newest));
+    ORW_CALL(orw_config_use_edition(program->config, edition));
+    log_kept(program, newest);
     return ORW_OK;
+}
+
+/* ---------------------------------------------------------------- by the base model ----------------------------- */
+
+void orw_program_defer_defaults(orw_program *program) {
+    static const char *const keys[] = {"finetune.clamp", "solver.kind", "solver.steps", "solver.clip",
+                                       "solver.threshold"};
+    for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) orw_config_defer(program->config, keys[i]);
+}
+
+/* An earlier basis may have had another model. */
+static orw_status use_presets(orw_config *config) {
+    return orw_config_use_edition(config, orw_config_edition(config));
 }
 
 static orw_status use_model(orw_config *config, const orw_space *space) {
     const orw_solver solver = orw_solver_default(space->flow);
     const char *kind = orw_solver_name(solver.kind);
-    ORW_CALL(use_presets(config));
     if (space->kind->bounded) ORW_CALL(orw_config_default(config, "finetune.clamp", "true"));
     ORW_CALL(orw_config_default(config, "solver.kind", kind));
     if (strcmp(orw_config_text(config, "solver.kind"), kind) == 0)
@@ -25,30 +76,6 @@ static orw_status use_model(orw_config *config, const orw_space *space) {
     ORW_CALL(orw_config_default(config, "solver.clip", ORW_FORMAT("%.9g", solver.clip)));
     if (orw_config_real(config, "solver.clip") == 0) return ORW_OK;
     return orw_config_default(config, "solver.threshold", ORW_FORMAT("%.9g", solver.threshold));
-}
-
-/* Did the pre-training go on from a checkpoint of those versions? They did not name themselves in it. */
-static bool resumed_from_presets(const orw_program *program, orw_dictionary *about) {
-    const char *path = ORW_FORMAT("%s/%s/model.h5", program->output,
-                                  BASIS_NAME(program->common, program->config, "base", ORW_STAGE_BASE));
-    const char *changes = orw_run_file_provenance(path, about) == ORW_OK ? orw_dictionary_get(about, "changes") : NULL;
-    return changes && strstr(changes, "version = absent");
-}
-
-/* The base model's evaluation tells. Every run comes after it, and whatever makes it stale makes the runs stale. */
-static orw_status began_with_presets(const orw_run_frame *frame, bool *began) {
-    orw_program *program = frame->program;
-    const char *reference = REFERENCE_OF(program, program->config);
-    ORW_LOCAL(orw_place_clear) orw_place place = {0};
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
-    char path[ORW_PATH];
-    ORW_CALL(orw_dictionary_create(&about));
-    ORW_CALL(orw_program_place(program, ORW_FORMAT("runs/%s", reference), ORW_STAGE_EVALUATE, frame->parents, &place));
-    if (orw_place_find(&place, "policy.h5", path))
-        *began = orw_run_file_provenance(path, about) == ORW_OK && !orw_dictionary_get(about, mark);
-    else
-        *began = !orw_run_has(program, reference, "policy.h5") && resumed_from_presets(program, about);
-    return ORW_OK;
 }
 
 orw_status orw_run_choose_defaults(const orw_run_frame *frame) {
@@ -59,11 +86,11 @@ orw_status orw_run_choose_defaults(const orw_run_frame *frame) {
     ORW_CALL(use_presets(program->config));
     ORW_CALL(use_presets(common));
     ORW_CALL(
-        orw_comm_agree(program->comm, orw_comm_rank(program->comm) == 0 ? began_with_presets(frame, &began) : ORW_OK));
+        orw_comm_agree(program->comm, orw_comm_rank(program->comm) == 0 ? orw_migrate_presets(frame, &began) : ORW_OK));
     ORW_CALL(orw_comm_broadcast(program->comm, &began, sizeof began));
-    orw_dictionary_remove(program->about, mark);
+    orw_dictionary_remove(program->about, ORW_KEY_MODEL_DEFAULTS);
     if (began) return ORW_OK;
-    ORW_CALL(orw_dictionary_set(program->about, mark, "of the base model"));
+    ORW_CALL(orw_dictionary_set(program->about, ORW_KEY_MODEL_DEFAULTS, "of the base model"));
     ORW_CALL(use_model(program->config, &space));
     return use_model(common, &space);
 }

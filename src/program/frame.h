@@ -4,6 +4,7 @@
 
 #include <string.h>
 
+#include "base/config_defaults.h"
 #include "base/config_lines.h"
 #include "base/text.h"
 #include "experiment.h"
@@ -50,8 +51,19 @@ orw_status orw_groups_chosen(const orw_config *config, orw_member_body body, voi
 
 /* ---- defaults.c */
 
-/* Gives the keys ORW_KEYS_OF_MODEL their defaults, once the frame has its network and parents. Collective. */
+/* Before any work: the program takes the edition of the defaults that the results in its folder were made with.
+ * Collective. */
+orw_status orw_program_keep_defaults(orw_program *program);
+/* Defers the keys whose defaults depend on the base model. */
+void orw_program_defer_defaults(orw_program *program);
+/* Gives them their defaults, once the frame has its network and parents. Collective. */
 orw_status orw_run_choose_defaults(const orw_run_frame *frame);
+#define ORW_KEY_MODEL_DEFAULTS "defaults" /* in the provenance of what is made with those */
+
+/* ---- migrate_presets.c */
+
+/* Was the experiment begun before defaults depended on the base model? Not collective. */
+orw_status orw_migrate_presets(const orw_run_frame *frame, bool *began);
 
 /* ---- basis.c */
 

@@ -8,24 +8,17 @@
 
 #define DRIVERS "finetune|target_image|compression|steering|text_image|theory|sd3"
 #define LETTERS "abcdefghijklmnopqrstuvwxyz"
-#define YOUNGER ORW_STAGE_LATER ORW_INCIDENTAL /* gives way to a program's own key of the name */
 
 const orw_option orw_own_options[] = {
     {"experiment.name", ORW_TEXT, "", "", 0, 0, NULL,
-     "its folder in the results and its part of the report; empty: the driver's name", YOUNGER},
+     "its folder in the results and its part of the report; empty: the driver's name", ORW_INCIDENTAL},
     {"experiment.driver", ORW_CHOICE, "", "finetune", 0, 0, DRIVERS,
-     "the program that `orw run` starts, which decides the other keys and their defaults", YOUNGER},
+     "the program that `orw run` starts, which decides the defaults, and in part which keys there are", ORW_INCIDENTAL},
     {"experiment.claims", ORW_TEXT, "", "", 0, 0, NULL,
      "what the report checks in an experiment of your own, with commas between: COLUMN rises, COLUMN falls, COLUMN "
      "above NUMBER, COLUMN below NUMBER",
-     YOUNGER},
+     ORW_INCIDENTAL},
     {.key = NULL}};
-
-static bool is_ours(const orw_config *config) {
-    for (const orw_option *option = orw_own_options; option->key; option++)
-        if (orw_config_option(config, option->key) != option) return false;
-    return true;
-}
 
 static orw_status pass_over(const void *context, orw_config *config, const char *origin, const char *key,
                             const char *value, bool *taken) {
@@ -70,14 +63,13 @@ static orw_status check_claims(const char *claims) {
 }
 
 const char *orw_own_name(const orw_program *program) {
-    const char *name = is_ours(program->config) ? orw_config_text(program->config, "experiment.name") : "";
+    const char *name = orw_config_text(program->config, "experiment.name");
     return *name ? name : program->name;
 }
 
 orw_status orw_own_settle(orw_program *program) {
     orw_config *config = program->config;
     const char *name = orw_own_name(program);
-    if (!is_ours(config)) return ORW_OK;
     const bool word = strchr(LETTERS, *name) && !name[strspn(name, LETTERS "0123456789_-")] && strlen(name) <= 64;
     if (strcmp(name, program->name) != 0 && (!word || orw_is_choice(DRIVERS "|figures|jobs|data|stamp", name)))
         return orw_error(ORW_ERR_INPUT, "experiment.name: found '%s', expected %s", name,
@@ -153,13 +145,11 @@ static bool is_copied(const orw_program *program, const char *config_path, const
 }
 
 bool orw_own_tables_changed(const orw_program *program, const char *config_path) {
-    return is_ours(program->config) &&
-           !(is_copied(program, config_path, "checks") && is_copied(program, config_path, "figures"));
+    return !(is_copied(program, config_path, "checks") && is_copied(program, config_path, "figures"));
 }
 
 orw_status orw_own_write(const orw_program *program, const char *config_path) {
     ORW_LOCAL(orw_free) char *page = NULL;
-    if (!is_ours(program->config)) return ORW_OK;
     ORW_CALL(copy_table(program, config_path, "checks"));
     ORW_CALL(copy_table(program, config_path, "figures"));
     const char *claims = orw_config_text(program->config, "experiment.claims");

@@ -18,8 +18,8 @@ typedef struct planning {
 static orw_status add_job(orw_job_table *table, const char *name, const orw_config *config, orw_job **job) {
     ORW_CALL(orw_job_table_add(table, job));
     snprintf((*job)->name, sizeof(*job)->name, "%s", name);
-    (*job)->shards = orw_config_has(config, "parallel.shards") ? orw_config_int(config, "parallel.shards") : 1;
-    (*job)->ranks = orw_config_has(config, "finetune.batch") ? orw_useful_ranks(config, 0) : (*job)->shards;
+    (*job)->shards = orw_config_int(config, "parallel.shards");
+    (*job)->ranks = orw_useful_ranks(config, 0);
     return ORW_OK;
 }
 

@@ -192,6 +192,8 @@ static orw_status describe(orw_program *program) {
     ORW_CALL(orw_dictionary_set(program->about, "sources", "%s", orw_sources(program->name)));
     ORW_CALL(orw_dictionary_set(program->about, "program", "%s", program->name));
     ORW_CALL(orw_dictionary_set(program->about, "ranks", "%d", orw_comm_size(program->comm)));
+    if (orw_config_edition(program->config) > 0)
+        ORW_CALL(orw_dictionary_set(program->about, ORW_KEY_EDITION, "%d", orw_config_edition(program->config)));
     /* Collective writes need the same text everywhere; it is rank 0's host that is named. */
     return orw_dictionary_broadcast(program->comm, program->about);
 }
@@ -221,9 +223,11 @@ static orw_status work(orw_program *program, const arguments *found, orw_program
         return orw_error(ORW_ERR_INPUT, "no configuration file; expected one, for instance experiments/%s/smoke.conf",
                          program->name);
     if (found->list) ORW_CALL(orw_program_choose_stage(program, NULL));
-    ORW_CALL(check_early(program));
     if (snprintf(program->output, ORW_PATH, "%s/%s", found->output, orw_own_name(program)) >= ORW_PATH)
         return orw_error(ORW_ERR_INPUT, "--out: the path is too long");
+    orw_program_defer_defaults(program);
+    ORW_CALL(orw_program_keep_defaults(program));
+    ORW_CALL(check_early(program));
     const bool writes = orw_comm_rank(program->comm) == 0 && !orw_is_dry_run(program->mode);
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_program_take_output(program) : ORW_OK));
     ORW_CALL(orw_comm_agree(program->comm, writes ? orw_own_write(program, found->config_path) : ORW_OK));

@@ -94,26 +94,17 @@ void orw_variant_clear(orw_variant *variant) {
     orw_config_destroy(&variant->config);
 }
 
-/* run.decides, keys with blanks between. Before a key, ! says that the run's group sets it; + that it has another value
- * than runs had before there was such a key; * that it decides data or a model, which runs on bases of their own cannot
- * be compared by. */
+/* run.decides, keys with blanks between. Before a key, ! says that the run's group sets it; * that it decides data or a
+ * model, which runs on bases of their own cannot be compared by. */
 static orw_status tell_deciding(const orw_variant *variant, orw_dictionary *about) {
-    ORW_LOCAL(orw_free) char *identity = orw_config_identity(variant->config, NULL);
     const orw_option *option;
-    if (!identity) return orw_error(ORW_ERR_SYSTEM, "no memory for an identity");
     for (int i = 0; (option = orw_config_option_at(variant->config, i)); i++) {
         const bool of_basis = orw_dictionary_get(about, "run.reference") &&
                               !orw_option_decides(option, ORW_STAGES_OF_RUN) &&
                               (orw_option_decides(option, NULL) || ends_with(option->key, ".init"));
         if (begins_with(option->key, "run.") || !(of_basis || orw_key_decides_run(variant->config, option->key)))
             continue;
-        const char *line = ORW_FORMAT("\n%s = ", option->key);
-        const bool younger = option->stage && begins_with(option->stage, ORW_STAGE_LATER) &&
-                             (strstr(identity, line) || begins_with(identity, line + 1));
-        const char *mark = orw_dictionary_get(variant->override, option->key) ? "!"
-                           : of_basis                                         ? "*"
-                           : younger                                          ? "+"
-                                                                              : "";
+        const char *mark = orw_dictionary_get(variant->override, option->key) ? "!" : of_basis ? "*" : "";
         const char *before = orw_dictionary_get(about, "run.decides");
         ORW_CALL(orw_dictionary_set(about, "run.decides", "%s%s%s%s", before ? before : "", before ? " " : "", mark,
                                     option->key));
@@ -126,8 +117,7 @@ static orw_status describe_solver(const orw_config *config, orw_dictionary *abou
     static const char *const keys[] = {"solver.kind",  "solver.steps", "solver.tolerance",
                                        "solver.shift", "solver.clip",  "solver.threshold"};
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++)
-        if (orw_config_has(config, keys[i]))
-            ORW_CALL(orw_dictionary_set(about, keys[i], "%s", orw_config_raw(config, keys[i])));
+        ORW_CALL(orw_dictionary_set(about, keys[i], "%s", orw_config_raw(config, keys[i])));
     return ORW_OK;
 }
 

@@ -11,7 +11,7 @@
 /* The column samples_scored counts a sample once. Relabelling scores it under every prompt, and the local control
  * variate scores a predicted image of it in every update. */
 static int scores_per_sample(const orw_config *config, const orw_method *method, int prompts) {
-    if (orw_config_has(config, "finetune.relabel") && orw_config_bool(config, "finetune.relabel")) return prompts;
+    if (orw_config_bool(config, "finetune.relabel")) return prompts;
     const bool local = method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0;
     return 1 + (local ? orw_config_int(config, "finetune.updates_per_round") : 0);
 }

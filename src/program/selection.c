@@ -18,7 +18,6 @@ typedef struct census {
 /* Whether there are prompts to relabel with is known only once the models are. */
 static orw_status check_minibatch(const orw_config *config) {
     ORW_LOCAL(orw_method_clear) orw_method method = {0};
-    if (!orw_config_has(config, "finetune.minibatch")) return ORW_OK;
     const bool relabel = orw_config_bool(config, "finetune.relabel");
     if (orw_config_int(config, "finetune.minibatch") == 0 && !relabel) return ORW_OK;
     ORW_CALL(orw_method_of_run(config, &method));

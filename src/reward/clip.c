@@ -10,22 +10,23 @@
 
 #include "encoder/tokenizer.h"
 
-#define STAGE   ORW_STAGE_LATER ORW_STAGE_EVALUATE
 #define SCORES  "cosine|probability|contrast|difference"
 #define AGAINST "not {}"
 
 const orw_option orw_clip_options[] = {
     {"reward.text", ORW_TEXT, "", "", 0, 0, NULL,
-     "what the reward clip wants to see; {} in it stands for a sample's own caption, as does no text at all", STAGE},
+     "what the reward clip wants to see; {} in it stands for a sample's own caption, as does no text at all",
+     ORW_STAGE_EVALUATE},
     {"clip.model", ORW_TEXT, "", "siglip-base", 0, 0, NULL,
-     "the image-text model: a name that data/fetch knows, or a folder of transformers with a SigLIP or a CLIP", STAGE},
+     "the image-text model: a name that data/fetch knows, or a folder of transformers with a SigLIP or a CLIP",
+     ORW_STAGE_EVALUATE},
     {"clip.score", ORW_CHOICE, "", "cosine", 0, 0, SCORES,
      "the cosine of image and text; SigLIP's probability that they belong together; the text's share in a softmax "
      "over it and clip.against; or the paper's reward, that share minus the others'",
-     STAGE},
+     ORW_STAGE_EVALUATE},
     {"clip.against", ORW_TEXT, "", AGAINST, 0, 0, NULL,
      "the other texts of contrast and difference, with a vertical bar between them; {} stands for the wanted text",
-     STAGE},
+     ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
 enum { TOWERS = ORW_ENCODER_IMAGES | ORW_ENCODER_TEXTS, LONGEST_CAPTION = 1 << 15 };

@@ -12,7 +12,7 @@ const orw_option orw_even_digit_options[] = {
     {"even_digit.score", ORW_CHOICE, "", "probability", 0, 0, SCORES,
      "p(even); the paper's p(even) - p(odd); or log p(even) - log p(odd). With the last two, evaluations also have "
      "p(even), as watched_p_even",
-     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+     ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
 static orw_tensor *logits_of(const orw_network *classifier, float *values, orw_tape *tape, int count, const float *x) {
@@ -65,7 +65,7 @@ static orw_status score(const orw_reward *self, orw_tape *tape, const orw_scored
 
 static orw_status open_even_digit(orw_reward *self, const orw_reward_host *host, const char *argument) {
     (void)argument;
-    if (!host->config || orw_config_option(host->config, "even_digit.score") != orw_even_digit_options) return ORW_OK;
+    if (!host->config || !orw_config_has(host->config, "even_digit.score")) return ORW_OK;
     const char *asked = orw_config_raw(host->config, "even_digit.score");
     score_kind *kind = self->state = malloc(sizeof *kind);
     if (!kind) return orw_error(ORW_ERR_SYSTEM, "no memory for a reward");

@@ -117,8 +117,7 @@ orw_status orw_reward_column_names(const orw_reward_host *host, char **names) {
 }
 
 int orw_piece_asked(const orw_config *config) {
-    const orw_option *option = config ? orw_config_option(config, "reward.piece") : NULL;
-    return option && option->type == ORW_INT ? orw_config_int(config, "reward.piece") : 0;
+    return config && orw_config_has(config, "reward.piece") ? orw_config_int(config, "reward.piece") : 0;
 }
 
 int orw_reward_piece(const orw_reward *reward, const orw_config *config) {

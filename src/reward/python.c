@@ -19,7 +19,7 @@ const orw_option orw_python_options[] = {
     {"python.interpreter", ORW_TEXT, "", "python3", 0, 0, NULL,
      "what runs a python: reward, such as venv/bin/python or uv run python; it needs NumPy. If the default "
      "has none, /usr/bin/python3 is tried",
-     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+     ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
 static const unsigned char adapter[] = {

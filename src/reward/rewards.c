@@ -25,7 +25,7 @@ const orw_option orw_rewards_options[] = {
     {"reward.piece", ORW_INT, "samples", "0", 0, 1e6, NULL,
      "most samples in one call of a reward; these pieces go to whichever rank is free. 0: python: gets single samples, "
      "other rewards get parallel.piece samples on a fixed rank",
-     ORW_STAGE_LATER ORW_STAGE_EVALUATE},
+     ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
 /* ---------------------------------------------------------------- which there can be ---------------------------- */
@@ -122,8 +122,7 @@ static orw_status refuse_unused(const orw_reward_host *host, const orw_reward_te
         const bool used = is_asked_for(name, terms, count) || is_read_by(host, name) ||
                           (own_keys[i] == orw_command_options && is_asked_for("python", terms, count));
         for (const orw_option *option = own_keys[i]; option->key && !used; option++)
-            if (host->config && orw_config_option(host->config, option->key) == option &&
-                orw_config_is_set(host->config, option->key))
+            if (host->config && orw_config_is_set(host->config, option->key) && !is_read_by(host, option->key))
                 return orw_error(ORW_ERR_INPUT,
                                  "%s: found %s, but no reward is %s; expected one that reads it, or nothing",
                                  option->key, orw_config_raw(host->config, option->key), name);

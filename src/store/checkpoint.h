@@ -27,9 +27,10 @@ typedef struct piece {
 struct orw_checkpoint {
     piece *pieces;
     int count;
-    bool may_change; /* settings in identities */
-    char *changes;   /* what did; NULL: nothing */
-    char digest[17]; /* of the file that was read last */
+    const orw_config *config; /* that its identity is of, for settings that a file lacks; may be NULL */
+    bool may_change;          /* settings in identities */
+    char *changes;            /* what did; NULL: nothing */
+    char digest[17];          /* of the file that was read last */
 };
 
 /* A piece as an HDF5 array. Identity texts are arrays of bytes: they may be long. */

@@ -6,25 +6,29 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/config_defaults.h"
+#include "base/local.h"
+#include "migrate_identity.h"
+
 /* Another identity is refused, naming what differs - or, where settings may change, remembered. */
 static orw_status compare_identity(orw_checkpoint *checkpoint, const char *path, piece *p, const char *old) {
+    const orw_config *config = checkpoint->config;
     bool settings;
     if (strcmp(old, p->text) == 0) return ORW_OK;
-    char *differences = orw_identity_differences(old, p->text, &settings);
+    ORW_LOCAL(orw_free)
+    char *migrated = orw_migrate_identity(old, config ? orw_config_edition(config) : 0, p->text, config);
+    p->found = strdup(old);
+    if (!migrated || !p->found) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
+    if (strcmp(migrated, p->text) == 0) return ORW_OK;
+    ORW_LOCAL(orw_free) char *differences = orw_identity_differences(migrated, p->text, &settings);
     if (!differences) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
-    orw_status status = ORW_OK;
     if (!checkpoint->may_change || !settings)
-        status = orw_error(ORW_ERR_INPUT, "%s: belongs to another experiment: its %s differs: %s%s", path, p->name,
-                           differences, settings ? "; expected the same, another --out, or --allow-change" : "");
-    else {
-        free(checkpoint->changes);
-        checkpoint->changes = differences;
-        differences = NULL;
-        p->found = strdup(old);
-        if (!p->found) status = orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
-    }
-    free(differences);
-    return status;
+        return orw_error(ORW_ERR_INPUT, "%s: belongs to another experiment: its %s differs: %s%s", path, p->name,
+                         differences, settings ? "; expected the same, another --out, or --allow-change" : "");
+    free(checkpoint->changes);
+    checkpoint->changes = differences;
+    differences = NULL;
+    return ORW_OK;
 }
 
 static orw_status read_attribute(hid_t object, const char *name, char *text, size_t capacity) {

@@ -1,8 +1,10 @@
 /* identity.c - the identity of a result or a checkpoint, and what differs between two identities. */
 #include "identity.h"
+#include "base/config_defaults.h"
 #include "base/local.h"
 #include "base/redact.h"
 #include "h5.h"
+#include "migrate_identity.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -159,15 +161,15 @@ const char *orw_identity_value(const char *lines, const char *key, size_t length
 }
 
 /* The lines of an identity that are keys of the configuration: its settings. They come first; a parent of a key's name,
- * the reward that it has led to, is none. Nor are keys whose default comes from a parent. Caller frees. */
+ * the reward that it has led to, is none. Nor are deferred keys. Caller frees. */
 static char *settings_of(const orw_place *place, const char *identity) {
     char *settings = calloc(strlen(identity) + 1, 1), *at = settings, key[64];
     for (const char *line = identity; settings && *line;) {
         size_t length = strcspn(line, "\n"), end = strcspn(line, " =\n");
         length += line[length] == '\n';
         snprintf(key, sizeof key, "%.*s", (int)end, line);
-        if (!orw_is_choice(ORW_KEYS_OF_MODEL, key) &&
-            (strchr(key, '.') || (place->config && orw_config_has(place->config, key))) &&
+        const bool declared = place->config && orw_config_has(place->config, key);
+        if ((declared ? !orw_config_is_deferred(place->config, key) : strchr(key, '.') != NULL) &&
             !orw_identity_value(settings, line, end))
             at = mempcpy(at, line, length);
         line += length;
@@ -180,17 +182,34 @@ static char *compared_part(const orw_place *place, const char *identity) {
     return place->settings_only ? settings_of(place, identity) : strdup(identity);
 }
 
+static int edition_of(const orw_place *place) {
+    return place->config ? orw_config_edition(place->config) : 0;
+}
+
 /* A finished result has its identity redacted. */
-bool orw_place_is(const orw_place *place, const char *identity) {
-    ORW_LOCAL(orw_free) char *found = orw_redact("identity", identity);
+static bool is_same(const orw_place *place, const char *identity, int edition) {
+    ORW_LOCAL(orw_free) char *migrated = orw_migrate_identity(identity, edition, place->identity, place->config);
+    ORW_LOCAL(orw_free) char *found = migrated ? orw_redact("identity", migrated) : NULL;
     ORW_LOCAL(orw_free) char *asked = orw_redact("identity", place->identity);
     if (!found || !asked) return false;
     ORW_LOCAL(orw_free) char *theirs = compared_part(place, found), *ours = compared_part(place, asked);
     return theirs && ours && strcmp(theirs, ours) == 0;
 }
 
+bool orw_place_is(const orw_place *place, const char *identity) {
+    return is_same(place, identity, edition_of(place));
+}
+
+bool orw_place_is_result(const orw_place *place, const orw_dictionary *found) {
+    const char *identity = orw_dictionary_get(found, "identity"), *edition = orw_dictionary_get(found, ORW_KEY_EDITION);
+    return identity && is_same(place, identity, edition ? atoi(edition) : 0);
+}
+
 char *orw_place_differences(const orw_place *place, const char *identity) {
-    ORW_LOCAL(orw_free) char *theirs = compared_part(place, identity), *ours = compared_part(place, place->identity);
+    ORW_LOCAL(orw_free)
+    char *migrated = orw_migrate_identity(identity, edition_of(place), place->identity, place->config);
+    if (!migrated) return NULL;
+    ORW_LOCAL(orw_free) char *theirs = compared_part(place, migrated), *ours = compared_part(place, place->identity);
     bool unused;
     return theirs && ours ? orw_identity_differences(theirs, ours, &unused) : NULL;
 }

@@ -70,10 +70,9 @@ static orw_status look_at_result(const orw_place *place, const char *path, findi
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *found = NULL;
     ORW_CALL(orw_dictionary_create(&found));
     ORW_CALL(orw_place_damaged(place, orw_run_file_provenance(path, found)));
-    const char *identity = orw_dictionary_get(found, "identity");
     const char *ours = orw_dictionary_get(place->about, "sources"), *theirs = orw_dictionary_get(found, "sources");
-    what->foreign = !identity || !orw_place_is(place, identity) || orw_place_unlisted_difference(place, found) ||
-                    is_to_redo(place, path);
+    what->foreign =
+        !orw_place_is_result(place, found) || orw_place_unlisted_difference(place, found) || is_to_redo(place, path);
     if (what->foreign) return ORW_OK;
     what->state = ORW_PLACE_COMPLETE;
     what->continues = place->extend && is_limit_raised(place, orw_dictionary_get(found, "continues_with"));

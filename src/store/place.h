@@ -20,8 +20,6 @@ static inline bool orw_is_dry_run(orw_mode mode) {
     return mode == ORW_MODE_INSPECT || mode == ORW_MODE_ESTIMATE;
 }
 
-/* Keys whose default depends on the base model, and so is known only with the parents. */
-#define ORW_KEYS_OF_MODEL "finetune.clamp|solver.kind|solver.steps|solver.clip|solver.threshold"
 typedef enum orw_place_state { ORW_PLACE_EMPTY, ORW_PLACE_INTERRUPTED, ORW_PLACE_COMPLETE } orw_place_state;
 /* Looks at the directory: complete if its file `final` carries the digest of the place's identity; interrupted if there
  * is a checkpoint (whose own identity is checked when it is loaded). Of a complete one the tables must be whole, too. A

@@ -4,8 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/config_defaults.h"
 #include "base/local.h"
-#include "checkpoint_slices.h"
+#include "checkpoint.h"
 
 /* The code and the machine: whoever computed a result's every bit. */
 static orw_status tell_maker(const orw_dictionary *about, char **text) {
@@ -23,6 +24,7 @@ static orw_status tell_maker(const orw_dictionary *about, char **text) {
 orw_status orw_work_open(const orw_place *place, const char *unit, const int64_t *done, int64_t goal, orw_work *work) {
     *work = (orw_work){.place = place, .unit = unit, .done = done, .goal = goal};
     ORW_CALL(orw_checkpoint_create(&work->checkpoint));
+    work->checkpoint->config = place->config;
     if (place->allow_change || orw_place_extends(place)) orw_checkpoint_allow_changes(work->checkpoint);
     ORW_CALL(orw_checkpoint_add_text(work->checkpoint, "changes", &work->changes));
     ORW_CALL(tell_maker(place->about, &work->made_by));
@@ -100,6 +102,8 @@ static orw_status describe(orw_work *work) {
     const orw_dictionary *about = work->place->about;
     ORW_CALL(orw_dictionary_create(&work->about));
     ORW_CALL(orw_dictionary_add(work->about, about));
+    const int edition = work->place->config ? orw_config_edition(work->place->config) : 0;
+    if (edition > 0) ORW_CALL(orw_dictionary_set(work->about, ORW_KEY_EDITION, "%d", edition));
     if (!work->changes || !*work->changes) return ORW_OK;
     return orw_dictionary_set(work->about, "changes", "%s", work->changes);
 }

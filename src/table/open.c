@@ -2,6 +2,7 @@
 #include <limits.h>
 #include <stdlib.h>
 
+#include "base/config_defaults.h"
 #include "base/home.h"
 #include "base/local.h"
 #include "typed.h"
@@ -31,27 +32,26 @@ static int varying_of(const orw_columns *columns) {
 static const orw_column_methods methods = {text_of,           varying_of,          orw_columns_standardise,
                                            orw_columns_parse, orw_columns_destroy, log_table};
 
-#define STAGE ORW_STAGE_LATER ORW_STAGE_DATA
 enum { HELD_OUT = 10, FEWEST_ROWS = 2 * HELD_OUT };
 
 const orw_option orw_tabular_options[] = {
     {"data.columns", ORW_WORDS, "", "", 0, 0, NULL,
-     "of a table: the columns that are taken, in this order; empty: all that have a name", STAGE},
-    {"data.drop", ORW_WORDS, "", "", 0, 0, NULL, "of a table: columns that are left out", STAGE},
+     "of a table: the columns that are taken, in this order; empty: all that have a name", ORW_STAGE_DATA},
+    {"data.drop", ORW_WORDS, "", "", 0, 0, NULL, "of a table: columns that are left out", ORW_STAGE_DATA},
     {"data.class", ORW_TEXT, "", "", 0, 0, NULL,
-     "of a table: the column of classes, which the model is conditioned on; empty: none", STAGE},
+     "of a table: the column of classes, which the model is conditioned on; empty: none", ORW_STAGE_DATA},
     {"data.header", ORW_TEXT, "", "auto", 0, 0, NULL,
      "of a table: the line that names the columns, from 1; none: they are called x0, x1, ..; auto: it is looked for",
-     STAGE},
+     ORW_STAGE_DATA},
     {"data.decimal", ORW_CHOICE, "", "auto", 0, 0, "auto|point|comma",
-     "of a table: its decimal mark; auto: as its numbers show", STAGE},
+     "of a table: its decimal mark; auto: as its numbers show", ORW_STAGE_DATA},
     {"data.encoding", ORW_TEXT, "", "", 0, 0, NULL,
      "of a table that is neither UTF-8 nor UTF-16 with its mark: its encoding, such as windows-1252 (iconv -l)",
      ORW_INCIDENTAL}, /* results depend on the digest of what is read */
     {"data.scores", ORW_TEXT, "", "", 0, 0, NULL,
      "of a table: a column of results that the reward would give, which a run with finetune.calls starts from; cells "
      "may be empty",
-     STAGE},
+     ORW_STAGE_DATA},
     {.key = NULL}};
 
 bool orw_tabular_is_named(const char *name) {
@@ -59,16 +59,9 @@ bool orw_tabular_is_named(const char *name) {
     return orw_dataset_is(name, "table", &rest);
 }
 
-/* A later key gives way to a program's own key of that name. Others may be declared by a copy of their table. */
-static bool is_declared(const orw_config *config, const orw_option *option) {
-    const orw_option *declared = orw_config_option(config, option->key);
-    const bool later = option->stage && *option->stage == *ORW_STAGE_LATER;
-    return declared && (declared == option || !later);
-}
-
 static orw_status refuse_changed(const orw_config *config, const orw_option *options, const char *why) {
     for (; options->key; options++)
-        if (is_declared(config, options) && strcmp(orw_config_raw(config, options->key), options->preset) != 0)
+        if (orw_config_has(config, options->key) && !orw_config_is_default(config, options->key))
             return orw_error(ORW_ERR_INPUT, "%s: found %s, but %s", options->key, orw_config_raw(config, options->key),
                              why);
     return ORW_OK;
@@ -103,12 +96,9 @@ static orw_status read_file(orw_table_draft *draft, const char *inside) {
     return orw_draft_read_text(draft);
 }
 
-/* A program of the user's may have its own key of this name. */
 static const char *score_column(const orw_config *config) {
-    for (const orw_option *option = orw_tabular_options; option->key; option++)
-        if (option == orw_config_option(config, "data.scores") && *orw_config_text(config, option->key))
-            return orw_config_text(config, option->key);
-    return NULL;
+    const char *name = orw_config_has(config, "data.scores") ? orw_config_text(config, "data.scores") : "";
+    return *name ? name : NULL;
 }
 
 /* `guesses` and `scored` may be NULL. */

@@ -5,7 +5,6 @@
 #include "base/local.h"
 #include "typed.h"
 
-#define STAGE ORW_STAGE_LATER ORW_STAGE_DATA
 enum { LONGEST = ORW_MOST_COLUMNS * (ORW_COLUMN_NAME + 25) }; /* bytes: an item for every column */
 
 const orw_option orw_column_type_options[] = {
@@ -13,18 +12,15 @@ const orw_option orw_column_type_options[] = {
      "of a table: auto infers the type of each column, so that samples are valid rows; COLUMN=TYPE, .. also corrects "
      "some (real, integer, log, zeros, levels, category, boolean, id; free: part of no total); empty: all are "
      "unbounded reals",
-     STAGE},
+     ORW_STAGE_DATA},
     {"data.fix", ORW_TEXT, "", "", 0, LONGEST, NULL,
      "of a table: columns that are fixed or bounded, such as age=28, cement=200..400, water<=180; implies data.types = "
      "auto",
-     STAGE},
+     ORW_STAGE_DATA},
     {.key = NULL}};
 
-/* A program of the user's may lack these keys, or have its own of the same name. */
 static const char *setting(const orw_config *config, const char *key) {
-    for (const orw_option *option = orw_column_type_options; option->key; option++)
-        if (orw_config_option(config, key) == option) return orw_config_text(config, key);
-    return "";
+    return orw_config_has(config, key) ? orw_config_text(config, key) : "";
 }
 
 bool orw_types_are_asked(const orw_config *config) {

@@ -17,7 +17,7 @@ static const orw_option other[] = {
     {"output.name", ORW_TEXT, "", "", 0, 0, NULL, "Name of the run.", ORW_INCIDENTAL},
     {"train.levels", ORW_INTS, "", "1,2,2", 1, 8, NULL, "Channel multipliers.", NULL},
     {"weight.taus", ORW_REALS, "", "", 0, 100, NULL, "Temperatures | all of them.", "weigh"},
-    {"weight.late", ORW_INT, "", "1", 0, 9, NULL, "Younger than results.", ORW_STAGE_LATER "weigh|train"},
+    {"weight.late", ORW_INT, "", "1", 0, 9, NULL, "Of two stages.", "weigh|train"},
     {"output.sheets", ORW_WORDS, "", "base,tuned", 0, 0, NULL, "Sheets to draw.", ORW_INCIDENTAL},
     {"score", ORW_TEXT, "", "plain", 0, 0, NULL, "Of no section.", "weigh"},
     {0}};
@@ -331,13 +331,13 @@ static void test_identity(void) {
        "identity: canonical lines, sorted, without what is incidental");
     ok(some && !strstr(some, "weight.taus") && !strstr(some, "output.") && strstr(some, "weight.normalise = none\n"),
        "identity at a stage");
-    ok(all && !strstr(all, "weight.late"), "a younger key is not in it at its preset, which earlier results had");
+    ok(all && strstr(all, "weight.late = 1\n"), "a key is in it at its default");
     orw_config_set(b, "train.alpha=0");
     ok(same_identity(a, b, NULL), "equal again");
     orw_config_set(b, "weight.late=2");
     ok(!same_identity(a, b, NULL) && !same_identity(a, b, "weigh") && !same_identity(a, b, "train|output") &&
            same_identity(a, b, "output"),
-       "with another value it is, at each of its stages");
+       "and counts at each of its stages");
     free(all);
     free(some);
     orw_config_destroy(&a);

@@ -31,8 +31,7 @@ static int in_both(const orw_dataset *train, const orw_dataset *test) {
 }
 
 static bool load(const char *count, orw_dictionary *about, orw_images *images) {
-    static const orw_option image_keys[] = {ORW_IMAGES_KEYS("auto"), {.key = NULL}};
-    static const orw_option *const tables[] = {image_keys, orw_sprite_options, NULL};
+    static const orw_option *const tables[] = {orw_images_options, orw_sprite_options, NULL};
     orw_config *config = NULL;
     bool good = orw_config_create(&config, tables) == ORW_OK && orw_config_set(config, "data.set=sprites") == ORW_OK &&
                 orw_config_set(config, count) == ORW_OK && orw_config_set(config, "sprites.size=12") == ORW_OK &&

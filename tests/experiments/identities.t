@@ -28,8 +28,9 @@ another() {
 fixed='^incidental.experiment[.](driver|claims) '
 # What may be incidental, and what a run may know only through its parents' digests: nothing joins them by oversight.
 allowed=' checkpoint.updates checkpoint.rounds checkpoint.seconds checkpoint.keep samples.cache data.directory theory.tests theory.seeds run.seeds
+    checkpoint.seconds data.encoding
     finetune.call_limit finetune.patience reward.timeout sd3.recompute pretrain.start pretrain.teacher pretrain.guide '
-parents=' model pretrain classifier_a classifier_b class_encoder detector judge dual_encoder preference data sprites prompts lora
+parents=' autoencoder base.prompts base.pace model pretrain classifier_a classifier_b class_encoder detector judge dual_encoder preference data sprites prompts lora
     theory points minimiser mixture coupling tilts scenes.seed scenes.count scenes.objects scenes.cubes scenes.noise
     scenes.held_out scenes.held_out_seed sd3 '
 for main in "$ORW_ROOT"/experiments/*/main.c; do
@@ -44,10 +45,8 @@ for main in "$ORW_ROOT"/experiments/*/main.c; do
     # The values of our tables have no blanks.
     # shellcheck disable=SC2046
     "$program" "$config" $(cat words) --identities | grep -v -E "$fixed" | sort > after
-    # Younger keys (ORW_STAGE_LATER) are in an identity only with another value than their preset.
-    awk 'FNR == NR { known[$2]; next } !($2 in known)' before after > told
-    is "$(($(wc -l < after) - $(wc -l < told)))" "$(wc -l < before)" "$name: all keys can have another value"
-    is "$(cat before told | cut -f 2- | sed 's/ =.*//' | sort -u)" "$(sed -n 's/=.*//p' words | sort)" \
+    is "$(wc -l < after)" "$(wc -l < before)" "$name: all keys can have another value"
+    is "$(cut -f 2- before | sed 's/ =.*//' | sort -u)" "$(sed -n 's/=.*//p' words | sort)" \
         "$name: every key decides some result or says that it decides none"
     is "$(comm -12 before after)" "" "$name: and is seen in the identity of all results that it decides"
     is "$(sed -n 's/^incidental.\([^ ]*\) =.*/\1/p' before | while read -r key; do
@@ -108,5 +107,5 @@ for seed in 1 2; do
     run "$program" "$config" --stage base --set pretrain.updates=1 --set data.set=sprites --set sprites.count=32 --set sprites.seed=$seed --out pictures
 done
 exists pictures/compression/base.replaced-1 "other pictures, another model"
-fails "unknown key 'classifier_a.updates'" "keys of a classifier that there is not are refused" "$program" "$config" --set classifier_a.updates=3
+fails "classifier_a.updates: found 3, which compression does not read" "keys of a classifier that there is not are refused" "$program" "$config" --set classifier_a.updates=3
 done_testing

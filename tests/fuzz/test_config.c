@@ -13,14 +13,13 @@ static const orw_option lists[] = {
     {"sweep.words", ORW_WORDS, "", "", 0, 0, NULL, "x", ORW_INCIDENTAL},
     {.key = NULL},
 };
-static const orw_option image_keys[] = {ORW_IMAGES_KEYS("auto"), {.key = NULL}};
 static const orw_option *const tables[] = {orw_train_options,
                                            orw_pretrain_options,
                                            orw_finetune_options,
                                            orw_solver_options,
                                            orw_method_options,
                                            orw_scene_keys,
-                                           image_keys,
+                                           orw_images_options,
                                            orw_model_options,
                                            lists,
                                            NULL};

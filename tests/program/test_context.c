@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "../tap.h"
+#include "base/config_defaults.h"
 #include "program/driver.h"
 #include "program/experiment.h"
 #include "scenes/scenes.h"
@@ -15,8 +16,9 @@ static const char settings[] =
     "[run.own]\nmethod = orw\nseed = 1\npretrain.updates = 3\n";
 
 static int run(const char *out, const char *flag, orw_program_body body) {
-    static const orw_option keys[] = {ORW_IMAGES_KEYS("sprites"), ORW_REWARD_KEY("brightness"), {.key = NULL}};
+    static const orw_option keys[] = {ORW_DEFAULT("data.set", "sprites"), ORW_REWARD_KEY("brightness"), {.key = NULL}};
     const orw_option *const options[] = {keys,
+                                         orw_images_options,
                                          orw_sprite_options,
                                          orw_train_options,
                                          orw_model_options,

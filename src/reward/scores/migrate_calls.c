@@ -5,10 +5,10 @@
 #include <string.h>
 
 #include "inside.h"
+#include "store/migrate_identity.h"
 
 /* Of the run's name and identity, without the budget. */
-static uint64_t digest_of_run(const orw_place *place) {
-    const char *name = orw_place_name(place), *identity = place->identity;
+static uint64_t digest_of_run(const char *name, const char *identity) {
     const char *budget = strstr(identity, "\nfinetune.calls = ");
     const char *rest = budget ? strchrnul(budget + 1, '\n') : identity;
     const uint64_t start =
@@ -48,9 +48,10 @@ orw_status orw_scores_migrate_calls(const orw_rewards *rewards, const orw_place 
     const size_t size = rewards->scores->budget.size;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
     ORW_LOCAL(orw_free) float *design = calloc(size, sizeof *design);
-    if (!design) return orw_error(ORW_ERR_SYSTEM, "no memory for a design");
+    ORW_LOCAL(orw_free) char *identity = orw_migrate_identity_to_0_4(run);
+    if (!design || !identity) return orw_error(ORW_ERR_SYSTEM, "no memory for a design");
     ORW_CALL(orw_dictionary_create(&files));
-    reader self = {key, key ^ digest_of_run(run), files, false, size, design, found, context};
+    reader self = {key, key ^ digest_of_run(orw_place_name(run), identity), files, false, size, design, found, context};
     ORW_CALL(orw_cache_read(rewards->scores, note_file, &self));
     return orw_dictionary_size(files) ? orw_cache_read(rewards->scores, report_design, &self) : ORW_OK;
 }

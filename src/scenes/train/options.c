@@ -20,6 +20,5 @@ const orw_option orw_class_encoder_options[] = {
     READER_OPTIONS("class_encoder", "800", "25", "1", "16,32,64", "2", "stride"),
     {"class_encoder.flip", ORW_BOOL, "", "true", 0, 0, NULL, "mirror half of the images", "class_encoder"},
     {"class_encoder.denials", ORW_BOOL, "", "false", 0, 0, NULL,
-     "also train on negated captions (\"not an image of a dog\"), as the reward zero_shot needs",
-     ORW_STAGE_LATER "class_encoder"},
+     "also train on negated captions (\"not an image of a dog\"), as the reward zero_shot needs", "class_encoder"},
     {.key = NULL}};
