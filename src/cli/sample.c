@@ -3,17 +3,15 @@
 #include "fit/fit.h"
 #include "flow/flow.h"
 #include "model/latent.h"
-#include "scenes/scenes.h"
 
 #include <limits.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "flow/model_solver.h"
 #include "images.h"
 #include "model/torch.h"
-#include "prompts.h"
+#include "sample.h"
 #include "space/space.h"
 
 static const char usage[] =
@@ -55,210 +53,16 @@ static const char usage[] =
     "  --decimal-comma NAME.csv gets decimal commas and semicolons, NAME.tsv decimal commas\n"
     "Without --prompt, and without --label for --prompts, the condition is the empty one.\n";
 
-enum { BATCH = 64, each = -2 /* label after label */ };
-
-typedef struct request {
-    const char *model, *out, *solver, *tolerance, *prompt, *guidance, *shift, *prompts, *decoder, *base, *flow,
-        *precision, *clip;
-    int count, seed, steps, label;
-    bool decimal_comma;
-    orw_cli_words words;
-} request;
-
-static orw_status read_number(const char *option, const char *text, double least, double most, double *value) {
-    char *end;
-    *value = strtod(text, &end);
-    if (end != text && !*end && *value >= least && *value <= most) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "%s: '%s', expected a number from %g to %g", option, text, least, most);
-}
-
-/* What the options leave open is taken from a policy's provenance, unless they name another solver. */
-static void complete_solver(const orw_dictionary *about, const orw_solver *usual, request *asked) {
-    const char *kind = orw_dictionary_get(about, "solver.kind"), *steps = orw_dictionary_get(about, "solver.steps");
-    const char *shift = orw_dictionary_get(about, "solver.shift");
-    if (kind && steps && (!asked->solver || strcmp(asked->solver, kind) == 0)) {
-        asked->solver = kind;
-        if (!asked->steps) asked->steps = atoi(steps);
-        if (!asked->shift && shift && atof(shift) > 0) asked->shift = shift;
-        if (!asked->tolerance && strcmp(kind, "adaptive") == 0)
-            asked->tolerance = orw_dictionary_get(about, "solver.tolerance");
-    }
-    if (!asked->solver) asked->solver = orw_solver_name(usual->kind);
-    if (asked->steps < 1) asked->steps = strcmp(asked->solver, orw_solver_name(usual->kind)) == 0 ? usual->steps : 8;
-}
-
-/* A policy clips as it did in its run, with any solver. So does its export, if that run did not clip. */
-static orw_status find_usual_solver(const orw_network *network, const orw_dictionary *about, orw_solver *usual) {
-    const char *identity = orw_dictionary_get(about, "identity");
-    *usual = orw_solver_default(network);
-    if (identity && strstr(identity, "\nsolver.kind = ") &&
-        (!strstr(identity, "\nsolver.clip = ") || strstr(identity, "\nsolver.clip = 0\n")))
-        usual->clip = usual->threshold = 0;
-    if (!orw_dictionary_get(about, "run.name")) return ORW_OK;
-    ORW_CALL(orw_solver_parse("midpoint", 8, usual));
-    ORW_CALL(orw_dictionary_real(about, "solver.clip", 0, &usual->clip));
-    ORW_CALL(orw_dictionary_real(about, "solver.threshold", 0, &usual->threshold));
-    if (usual->clip >= 0 && usual->threshold >= 0 && usual->threshold <= 1) return ORW_OK;
-    return orw_error(ORW_ERR_INPUT, "solver.clip, solver.threshold: found %g and %g, expected a bound and a quantile",
-                     usual->clip, usual->threshold);
-}
-
-/* Errors name the options, not keys of a configuration. */
-static orw_status choose_solver(const orw_network *network, const orw_dictionary *about, request *asked,
-                                orw_solver *solver) {
-    orw_solver usual;
-    ORW_CALL(orw_blame(asked->model, find_usual_solver(network, about, &usual)));
-    complete_solver(about, &usual, asked);
-    ORW_CALL(orw_solver_parse(asked->solver, asked->steps, solver));
-    solver->clip = usual.clip;
-    solver->threshold = asked->clip ? 0 : usual.threshold;
-    if (asked->clip) ORW_CALL(read_number("--clip", asked->clip, 0, 1e9, &solver->clip));
-    if (asked->guidance) ORW_CALL(read_number("--guidance", asked->guidance, 0, 100, &solver->guidance));
-    if (asked->shift) ORW_CALL(read_number("--shift", asked->shift, 1e-3, 100, &solver->shift));
-    if (solver->guidance != 1 && asked->label < 0 && !asked->prompt)
-        return orw_error(ORW_ERR_INPUT, "--guidance: only with --label or --prompt");
-    if (!asked->tolerance) return ORW_OK;
-    if (solver->kind != ORW_ADAPTIVE)
-        return orw_error(ORW_ERR_INPUT, "--tolerance: only for --solver adaptive, found --solver %s", asked->solver);
-    return read_number("--tolerance", asked->tolerance, 1e-7, 1, &solver->tolerance);
-}
-
-/* A model beside the flow: its prompts, or its decoder. */
-typedef struct part {
-    orw_network *network;
-    float *values;
-} part;
-
 static void close_part(part *p) {
     free(p->values);
     orw_network_destroy(&p->network);
 }
-
-/* The flow model and, where they were asked for, its prompts and the decoder of its samples. */
-typedef struct models {
-    part flow, prompts, decoder;
-    orw_dictionary *about; /* what the flow's file says of it */
-    char digest[17];
-    int row; /* of --prompt among the prompts */
-} models;
 
 static void close_models(models *m) {
     close_part(&m->flow);
     close_part(&m->prompts);
     close_part(&m->decoder);
     orw_dictionary_destroy(&m->about);
-}
-
-/* The number of the class, or of the caption, that the model's file calls so. */
-static orw_status find_class(const request *asked, const orw_dictionary *about, int *number) {
-    const char **names;
-    int count;
-    ORW_CALL(orw_classes_names(about, &names, &count));
-    for (*number = 0; *number < count && strcmp(names[*number], asked->prompt) != 0;) ++*number;
-    free(names);
-    if (*number < count) return ORW_OK;
-    if (count)
-        return orw_error(ORW_ERR_INPUT, "--prompt: '%s', expected one of what %s knows: %.300s", asked->prompt,
-                         asked->model, orw_dictionary_get(about, "data.classes"));
-    return orw_error(ORW_ERR_INPUT, "--prompt: '%s', but %s knows its classes by number; expected --label",
-                     asked->prompt, asked->model);
-}
-
-/* The prompt's tokens in the vocabulary of the model's first nouns. */
-static orw_status read_prompt(const request *asked, const models *m, int *tokens) {
-    const orw_network *network = m->flow.network;
-    const char *vocabulary = orw_dictionary_get(orw_network_description(network), "vocabulary");
-    const int nouns = vocabulary ? atoi(vocabulary) - orw_vocabulary_size(0) : 0;
-    orw_sprites *sprites = NULL;
-    orw_caption caption;
-    if (m->prompts.network) {
-        *tokens = m->row;
-        return ORW_OK;
-    }
-    if (orw_network_is_torch(network)) { /* it has no other */
-        *tokens = 0;
-        return ORW_OK;
-    }
-    if (orw_network_condition_width(network) == 1) return find_class(asked, m->about, tokens);
-    if (orw_network_condition_width(network) != ORW_CAPTION_TOKENS || nouns < 1)
-        return orw_error(ORW_ERR_INPUT, "--prompt: %s holds a %s that takes no captions of the suite", asked->model,
-                         orw_network_kind(network));
-    ORW_CALL(orw_sprites_load(NULL, &sprites));
-    orw_status status = nouns <= sprites->nouns
-                            ? orw_caption_parse(sprites, nouns, asked->prompt, &caption)
-                            : orw_error(ORW_ERR_INPUT, "--prompt: %s knows %d nouns, but the sprites are %d",
-                                        asked->model, nouns, sprites->nouns);
-    if (status == ORW_OK) orw_caption_tokens(&caption, tokens);
-    orw_sprites_destroy(&sprites);
-    return status;
-}
-
-/* Class after class in conditions[count], of those that the model has learnt. */
-static orw_status take_turns(const orw_dictionary *about, int classes, size_t count, int *conditions) {
-    int *learnt = malloc((size_t)classes * sizeof *learnt);
-    if (!learnt) return orw_error(ORW_ERR_SYSTEM, "no memory for %d classes", classes);
-    const int shown = orw_classes_learnt(about, classes, learnt);
-    for (size_t i = 0; i < count; i++) conditions[i] = learnt[i % (size_t)shown];
-    free(learnt);
-    return ORW_OK;
-}
-
-/* conditions[whole batches, condition width]: the same for every sample, or class after class; the caller frees. NULL
- * where the model takes none. */
-static orw_status make_conditions(const request *asked, const models *m, int **conditions) {
-    const orw_network *network = m->flow.network;
-    const int width = orw_network_condition_width(network);
-    *conditions = NULL;
-    if (asked->label >= 0 && width != 1)
-        return orw_error(ORW_ERR_INPUT, "--label: %s holds a %s that takes no label", asked->model,
-                         orw_network_kind(network));
-    if (asked->label >= 0 && asked->label >= orw_network_condition_values(network))
-        return orw_error(ORW_ERR_INPUT, "--label: found %d, but %s has the classes 0 to %d", asked->label, asked->model,
-                         orw_network_condition_values(network) - 1);
-    if (asked->prompt && !width)
-        return orw_error(ORW_ERR_INPUT, "--prompt: %s holds a %s that takes no captions", asked->model,
-                         orw_network_kind(network));
-    if (!width && strcmp(orw_network_kind(network), "mmdit") == 0)
-        return orw_error(
-            ORW_ERR_INPUT,
-            "%s: holds a mmdit without a text encoder (key vocabulary): no --prompts given, and no --prompt",
-            asked->model);
-    if (!width) return ORW_OK;
-    const size_t count = (size_t)(asked->count + BATCH) * (size_t)width;
-    const bool in_turn = asked->label == each && width == 1 && !asked->prompts && !asked->prompt;
-    *conditions = malloc(count * sizeof **conditions);
-    if (!*conditions) return orw_error(ORW_ERR_SYSTEM, "no memory for %d conditions", asked->count);
-    if (in_turn) return take_turns(m->about, orw_network_condition_values(network), count, *conditions);
-    for (int i = 0; i < width; i++) (*conditions)[i] = asked->label == each ? -1 : asked->label;
-    if (asked->prompt) ORW_CALL(read_prompt(asked, m, *conditions));
-    for (size_t i = (size_t)width; i < count; i++) (*conditions)[i] = (*conditions)[i - (size_t)width];
-    return ORW_OK;
-}
-
-/* Was the model shown the class that is asked for, and samples without any, which guidance needs? */
-static orw_status check_learnt(const request *asked, const models *m, const int *conditions, const orw_solver *solver) {
-    const orw_network *network = m->flow.network;
-    const int classes = orw_network_condition_width(network) == 1 ? orw_network_condition_values(network) : 0;
-    if (solver->guidance != 1 && orw_always_conditioned(m->about))
-        return orw_error(ORW_ERR_INPUT,
-                         "--guidance: %s never saw a sample without its condition; expected a model trained with "
-                         "pretrain.condition_dropout above 0",
-                         asked->model);
-    if (conditions && !asked->prompts && conditions[0] < 0 && orw_always_conditioned(m->about))
-        return orw_error(ORW_ERR_INPUT, "%s: never saw a sample without its condition; expected %s", asked->model,
-                         classes ? "--label or --prompt with one" : "--prompt");
-    if (classes == 0 || m->prompts.network || conditions[0] < 0) return ORW_OK;
-    int *learnt = malloc(((size_t)classes + 1) * sizeof *learnt), c = 0;
-    if (!learnt) return orw_error(ORW_ERR_SYSTEM, "no memory for %d classes", classes);
-    const int count = orw_classes_learnt(m->about, classes, learnt);
-    while (c < count && learnt[c] != conditions[0]) c++;
-    free(learnt);
-    if (c < count) return ORW_OK;
-    const char *shown = orw_dictionary_get(m->about, "data.shown");
-    char all[32];
-    snprintf(all, sizeof all, "0 to %d", classes - 1);
-    return orw_error(ORW_ERR_INPUT, "%s: found class %d, of which %s was shown no image; expected one of %s",
-                     asked->prompt ? "--prompt" : "--label", conditions[0], asked->model, shown ? shown : all);
 }
 
 static orw_status check_finite(const request *asked, int first, int count, size_t D, const float *x) {
@@ -442,7 +246,7 @@ static orw_status sample(const orw_comm *comm, request *asked) {
     orw_status status;
     ORW_TRY(status, orw_plan_make(comm, asked->count, 1, &plan), done);
     ORW_TRY(status, open_models(asked, &m), done);
-    ORW_TRY(status, choose_solver(m.flow.network, m.about, asked, &solver), done);
+    ORW_TRY(status, orw_sample_choose_solver(m.flow.network, m.about, asked, &solver), done);
     orw_network_shape(m.flow.network, &height, &width, &channels);
     const size_t D = (size_t)height * (size_t)width * (size_t)channels;
     const orw_space space = orw_space_resolve((orw_space){.flow = m.flow.network, .decoder = decoder_of(&m)});
@@ -451,8 +255,8 @@ static orw_status sample(const orw_comm *comm, request *asked) {
     bool shown;
     ORW_TRY(status, space.kind->check_output(&space, &output, &shown), done);
     ORW_TRY(status, open_prompts(comm, asked, &m), done);
-    ORW_TRY(status, make_conditions(asked, &m, &conditions), done);
-    ORW_TRY(status, check_learnt(asked, &m, conditions, &solver), done);
+    ORW_TRY(status, orw_sample_make_conditions(asked, &m, &conditions), done);
+    ORW_TRY(status, orw_sample_check_learnt(asked, &m, conditions, &solver), done);
     orw_field field = {.network = m.flow.network, .values = m.flow.values};
     ORW_TRY(status, allocate(&space, asked->count, D, &memory), done);
     ORW_TRY(status, draw(asked, &field, &solver, conditions, D, memory.x, &evaluations), done);
@@ -482,7 +286,7 @@ static orw_status find_place(const char *to, const char *input, char place[ORW_O
 }
 
 int orw_cli_sample(int argc, char **argv) {
-    request asked = {.precision = "f32", .count = 64, .label = each};
+    request asked = {.precision = "f32", .count = 64, .label = EACH_LABEL};
     const orw_cli_option options[] = {{"--count", ORW_CLI_INT, &asked.count, 1, 1 << 24},
                                       {"--seed", ORW_CLI_INT, &asked.seed, 0, INT_MAX},
                                       {"--solver", ORW_CLI_TEXT, &asked.solver, 0, 0},
