@@ -8,7 +8,6 @@
 #include "../table.h"
 #include "base/home.h"
 #include "base/named.h"
-#include "base/redact.h"
 #include "base/text.h"
 #include "base/textfile.h"
 #include "fit/prompted.h"
@@ -25,19 +24,17 @@
 typedef enum task { TABLE, FOLDER, LATENT, PIXELS, DIFFUSION, TEXT, TORCH, TORCH_MEDIUM, TORCH_LARGE } task;
 
 static orw_status read_defaults(task of, tune_settings *settings) {
-    static const char *const names[][2] = {[TABLE] = {"designs", "designs"},
-                                           [FOLDER] = {"tune-folder", "adaptive-folder"},
-                                           [LATENT] = {"tune-latent", "adaptive"},
-                                           [PIXELS] = {"tune-pixels", "adaptive-pixels"},
-                                           [DIFFUSION] = {"tune-diffusion", "adaptive-diffusion"},
-                                           [TEXT] = {"tune-text", "adaptive-diffusion"},
-                                           [TORCH] = {"tune-torch", "tune-torch"},
-                                           [TORCH_MEDIUM] = {"tune-torch-medium", "tune-torch-medium"},
-                                           [TORCH_LARGE] = {"tune-torch-large", "tune-torch-large"}};
-    if (settings->earlier_defaults && of != TABLE)
-        orw_log("this run keeps the defaults of version 0.4.0; another --out gets those that damage the pictures less");
+    static const char *const names[] = {[TABLE] = "designs",
+                                        [FOLDER] = "tune-folder",
+                                        [LATENT] = "tune-latent",
+                                        [PIXELS] = "tune-pixels",
+                                        [DIFFUSION] = "tune-diffusion",
+                                        [TEXT] = "tune-text",
+                                        [TORCH] = "tune-torch",
+                                        [TORCH_MEDIUM] = "tune-torch-medium",
+                                        [TORCH_LARGE] = "tune-torch-large"};
     orw_format(settings->defaults, "%s/examples/%s.conf", orw_source_directory(),
-               names[of][settings->earlier_defaults]);
+               settings->begun_by_0_4 ? orw_tune_migrate_defaults(names[of]) : names[of]);
     return orw_tune_read_keys(settings->defaults, settings->keys);
 }
 
@@ -173,7 +170,7 @@ static int python_file_length(const char *reward) {
     return has_extension(ORW_FORMAT("%.*s", length, reward), ".py") ? length : 0;
 }
 
-static orw_status set_reward(const tune_request *request, orw_dictionary *keys) {
+orw_status orw_tune_set_reward(const tune_request *request, orw_dictionary *keys) {
     const char *reward = request->reward ? request->reward : "clip", *sign = request->minimise ? "-1*" : "";
     const int file = python_file_length(reward);
     if (!request->reward && !request->text)
@@ -341,36 +338,6 @@ static orw_status warn_of_collapse(const tune_request *request, const orw_dictio
     return ORW_OK;
 }
 
-static bool has_same_name(const char *key, const char *one, const char *other) {
-    return strcmp(ORW_REDACTED(key, one ? one : ""), ORW_REDACTED(key, other ? other : "")) == 0;
-}
-
-/* Has an earlier version begun this very run in --out? Its source and its reward may have moved since. */
-static orw_status find_earlier_run(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
-    const char *path = ORW_FORMAT("%s/tune.conf", request->out), *source = request->source;
-    ORW_LOCAL(orw_free) char *text = NULL;
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *then = NULL, *now = NULL;
-    if (orw_text_read(path, 1 << 20, &text) != ORW_OK || !strstr(text, TUNE_HEADING) ||
-        (strstr(text, TUNE_DEFAULTS) && strstr(text, "\nweight.best_of = ")))
-        return ORW_OK;
-    ORW_CALL(orw_dictionary_create(&then));
-    ORW_CALL(orw_dictionary_create(&now));
-    const orw_status status = orw_tune_read_keys(path, then);
-    if (status != ORW_OK) return strstr(text, TUNE_DEFAULTS) ? ORW_OK : status; /* a damaged file is rewritten */
-    ORW_CALL(set_reward(request, now));
-    ORW_CALL(orw_dictionary_add(now, given));
-    const char *data = orw_dictionary_get(then, "data.set"), *colon = data ? strchr(data, ':') : NULL;
-    if (strncmp(source, "table:", 6) == 0 || strncmp(source, "folder:", 7) == 0) source = strchr(source, ':') + 1;
-    bool found = has_same_name("base.init", source, orw_dictionary_get(then, "base.init")) ||
-                 (colon && has_same_name("base.init", source, colon + 1));
-    for (const char *const *key = (const char *const[]){"reward", "reward.text", NULL}; *key; key++)
-        found &=
-            request->keep_scores || has_same_name(*key, orw_dictionary_get(now, *key), orw_dictionary_get(then, *key));
-    settings->earlier_defaults = found && !strstr(text, TUNE_DEFAULTS);
-    settings->begun_without_target = found;
-    return ORW_OK;
-}
-
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
     ORW_CALL(orw_dictionary_create(&settings->keys));
@@ -378,15 +345,15 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_tune_assign_keys(&request->set, given));
     if (request->prompts && orw_model_text_input(request->source) != ORW_READS_ENCODED)
         ORW_CALL(set_prompts(request->prompts, given));
-    ORW_CALL(find_earlier_run(request, given, settings));
+    ORW_CALL(orw_tune_migrate_folder(request, given, settings));
     ORW_CALL(set_source(request, given, settings));
     ORW_CALL(orw_tune_set_target(request, given, settings));
-    ORW_CALL(set_reward(request, settings->keys));
+    ORW_CALL(orw_tune_set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
     int default_rounds = 0;
     ORW_CALL(orw_dictionary_int(settings->keys, "finetune.rounds", 0, &default_rounds));
     ORW_CALL(set_keys(given, settings));
-    if (settings->table && !settings->earlier_defaults) ORW_CALL(drop_results(settings->keys));
+    if (settings->table && !settings->begun_by_0_4) ORW_CALL(drop_results(settings->keys));
     if (settings->table) return set_table_budget(request->calls, settings);
     ORW_CALL(set_image_budget(request, settings));
     return warn_of_collapse(request, settings->keys, default_rounds);

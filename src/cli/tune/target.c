@@ -33,7 +33,7 @@ static bool has_other_loss(const tune_request *request, const orw_dictionary *gi
 static orw_status read_target_defaults(tune_settings *settings) {
     ORW_LOCAL(orw_free) char *base = strdup(orw_dictionary_get(settings->keys, "base.init"));
     if (!base) return orw_error(ORW_ERR_SYSTEM, "out of memory");
-    settings->earlier_defaults = false;
+    settings->begun_by_0_4 = false;
     orw_dictionary_clear(settings->keys);
     orw_format(settings->defaults, "%s/examples/tune-target.conf", orw_source_directory());
     ORW_CALL(orw_tune_read_keys(settings->defaults, settings->keys));
@@ -42,7 +42,7 @@ static orw_status read_target_defaults(tune_settings *settings) {
 
 static orw_status set_for_latents(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
     if (!orw_dictionary_get(given, "weight.best_of")) {
-        if (settings->begun_without_target && !settings->earlier_defaults)
+        if (settings->begun_without_target && !settings->begun_by_0_4)
             orw_log("this run keeps the defaults of version 0.5.0; another --out gets those that keep more diversity");
         if (settings->begun_without_target) return ORW_OK;
         if (has_other_weights(given) || has_other_loss(request, given))

@@ -35,7 +35,7 @@ typedef struct tune_settings {
     bool lora;                    /* adapters are trained, and go into TUNE_LORA */
     bool latent;                  /* it is a flow of latents or arrays */
     bool begun_without_target;    /* --out has this run, from a version without weight.best_of */
-    bool earlier_defaults;        /* those of 0.4.0 */
+    bool begun_by_0_4;            /* and that was 0.4.0, whose defaults it keeps */
     const char *length_key;       /* the one key that a larger budget changes */
     long calls;                   /* of the reward, at most, in a run that is not interrupted */
     orw_call_schedule schedule;   /* of pictures */
@@ -58,6 +58,12 @@ typedef struct tune_run {
 
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings);
+orw_status orw_tune_set_reward(const tune_request *request, orw_dictionary *keys);
+
+/* migrate_folder.c: has an earlier version begun this very run in --out? Sets the members begun_* of `settings`. */
+orw_status orw_tune_migrate_folder(const tune_request *request, const orw_dictionary *given, tune_settings *settings);
+/* The file of examples/ that a run of 0.4.0 starts from in place of `name`; both without their ending. */
+const char *orw_tune_migrate_defaults(const char *name);
 
 /* sd3.c: the defaults and the files of that driver, for the model file `path`. */
 orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings);
