@@ -51,6 +51,24 @@ static const orw_option *find_declaration(const orw_option *const *tables, const
     return NULL;
 }
 
+/* A row of ORW_DEFAULT or ORW_FORMER_DEFAULT, if its key is declared. */
+static orw_status take_default(orw_config *config, const orw_option *row) {
+    const int edition = (int)row->minimum;
+    setting *target = orw_config_find(config, row->key);
+    if (edition > config->edition) config->edition = edition;
+    if (!target) return ORW_OK;
+    char *text = NULL;
+    ORW_CALL(orw_config_parse(target->option, "default", row->preset, &text));
+    if (edition > 0) {
+        if (!target->former) target->former = row;
+        free(text);
+        return ORW_OK;
+    }
+    free(target->text);
+    *target = (setting){.option = target->option, .preset = row->preset, .text = text};
+    return ORW_OK;
+}
+
 /* Keys have the order in which they are first named, which is that in the names of folders. */
 static orw_status declare_all(orw_config *config, const orw_option *const *tables) {
     for (const orw_option *const *table = tables; *table; table++)
@@ -59,10 +77,10 @@ static orw_status declare_all(orw_config *config, const orw_option *const *table
             if (!option) return orw_error(ORW_ERR_INTERNAL, "key '%s' has a default, but is not declared", row->key);
             ORW_CALL(declare(config, option));
         }
-    for (const orw_option *row = orw_former_defaults; row->key; row++) ORW_CALL(orw_config_take_default(config, row));
+    for (const orw_option *row = orw_former_defaults; row->key; row++) ORW_CALL(take_default(config, row));
     for (; *tables; tables++)
         for (const orw_option *row = *tables; row->key; row++)
-            if (row->stage == orw_default_mark) ORW_CALL(orw_config_take_default(config, row));
+            if (row->stage == orw_default_mark) ORW_CALL(take_default(config, row));
     return ORW_OK;
 }
 

@@ -36,8 +36,6 @@ orw_status orw_config_parse(const orw_option *option, const char *origin, const 
 void orw_config_expectation(const orw_option *option, char *text, size_t capacity);
 setting *orw_config_find(const orw_config *config, const char *key); /* NULL: not declared */
 void orw_config_remove_line(orw_config *config, int i);              /* of config->lines */
-/* Takes a row of ORW_DEFAULT or ORW_FORMER_DEFAULT, if its key is declared. */
-orw_status orw_config_take_default(orw_config *config, const orw_option *row);
 
 /* Where the comment of a line begins, or else the line's end. */
 char *orw_config_comment(char *line);

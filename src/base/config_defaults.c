@@ -5,31 +5,9 @@
 #include "config.h"
 #include "local.h"
 
-const char orw_default_mark[] = "default";
-
-static int edition_of(const orw_option *row) {
-    return (int)row->minimum;
-}
-
-orw_status orw_config_take_default(orw_config *config, const orw_option *row) {
-    setting *target = orw_config_find(config, row->key);
-    if (edition_of(row) > config->edition) config->edition = edition_of(row);
-    if (!target) return ORW_OK;
-    char *text = NULL;
-    ORW_CALL(orw_config_parse(target->option, "default", row->preset, &text));
-    if (edition_of(row) > 0) {
-        if (!target->former) target->former = row;
-        free(text);
-        return ORW_OK;
-    }
-    free(target->text);
-    *target = (setting){.option = target->option, .preset = row->preset, .text = text};
-    return ORW_OK;
-}
-
 static const char *preset_in(const setting *of, int edition) {
     for (const orw_option *row = of->former; row && row->key && strcmp(row->key, of->option->key) == 0; row++)
-        if (edition < edition_of(row)) return row->preset;
+        if (edition < (int)row->minimum) return row->preset;
     return of->preset;
 }
 

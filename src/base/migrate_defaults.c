@@ -5,4 +5,6 @@
  * identity that lacks a key is taken to have the key's oldest default. */
 #include "config_defaults.h"
 
+const char orw_default_mark[] = "default";
+
 const orw_option orw_former_defaults[] = {{.key = NULL}};

@@ -11,19 +11,16 @@ static bool has_same_name(const char *key, const char *one, const char *other) {
 }
 
 /* Its source and its reward may have moved since. */
-orw_status orw_tune_migrate_folder(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
+orw_status orw_tune_migrate_folder(const tune_request *request, const orw_dictionary *now, tune_settings *settings) {
     const char *path = ORW_FORMAT("%s/tune.conf", request->out), *source = request->source;
     ORW_LOCAL(orw_free) char *text = NULL;
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *then = NULL, *now = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *then = NULL;
     if (orw_text_read(path, 1 << 20, &text) != ORW_OK || !strstr(text, TUNE_HEADING) ||
         (strstr(text, TUNE_DEFAULTS) && strstr(text, "\nweight.best_of = ")))
         return ORW_OK;
     ORW_CALL(orw_dictionary_create(&then));
-    ORW_CALL(orw_dictionary_create(&now));
     const orw_status status = orw_tune_read_keys(path, then);
     if (status != ORW_OK) return strstr(text, TUNE_DEFAULTS) ? ORW_OK : status; /* a damaged file is rewritten */
-    ORW_CALL(orw_tune_set_reward(request, now));
-    ORW_CALL(orw_dictionary_add(now, given));
     const char *data = orw_dictionary_get(then, "data.set"), *colon = data ? strchr(data, ':') : NULL;
     if (strncmp(source, "table:", 6) == 0 || strncmp(source, "folder:", 7) == 0) source = strchr(source, ':') + 1;
     bool found = has_same_name("base.init", source, orw_dictionary_get(then, "base.init")) ||

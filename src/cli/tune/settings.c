@@ -170,7 +170,7 @@ static int python_file_length(const char *reward) {
     return has_extension(ORW_FORMAT("%.*s", length, reward), ".py") ? length : 0;
 }
 
-orw_status orw_tune_set_reward(const tune_request *request, orw_dictionary *keys) {
+static orw_status set_reward(const tune_request *request, orw_dictionary *keys) {
     const char *reward = request->reward ? request->reward : "clip", *sign = request->minimise ? "-1*" : "";
     const int file = python_file_length(reward);
     if (!request->reward && !request->text)
@@ -338,6 +338,15 @@ static orw_status warn_of_collapse(const tune_request *request, const orw_dictio
     return ORW_OK;
 }
 
+static orw_status find_earlier_run(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *now = NULL;
+    if (!orw_file_exists(ORW_FORMAT("%s/tune.conf", request->out))) return ORW_OK;
+    ORW_CALL(orw_dictionary_create(&now));
+    ORW_CALL(set_reward(request, now));
+    ORW_CALL(orw_dictionary_add(now, given));
+    return orw_tune_migrate_folder(request, now, settings);
+}
+
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
     ORW_CALL(orw_dictionary_create(&settings->keys));
@@ -345,10 +354,10 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_tune_assign_keys(&request->set, given));
     if (request->prompts && orw_model_text_input(request->source) != ORW_READS_ENCODED)
         ORW_CALL(set_prompts(request->prompts, given));
-    ORW_CALL(orw_tune_migrate_folder(request, given, settings));
+    ORW_CALL(find_earlier_run(request, given, settings));
     ORW_CALL(set_source(request, given, settings));
     ORW_CALL(orw_tune_set_target(request, given, settings));
-    ORW_CALL(orw_tune_set_reward(request, settings->keys));
+    ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(set_options(request, settings));
     int default_rounds = 0;
     ORW_CALL(orw_dictionary_int(settings->keys, "finetune.rounds", 0, &default_rounds));

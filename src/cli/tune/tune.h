@@ -58,10 +58,10 @@ typedef struct tune_run {
 
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings);
-orw_status orw_tune_set_reward(const tune_request *request, orw_dictionary *keys);
 
-/* migrate_folder.c: has an earlier version begun this very run in --out? Sets the members begun_* of `settings`. */
-orw_status orw_tune_migrate_folder(const tune_request *request, const orw_dictionary *given, tune_settings *settings);
+/* migrate_folder.c: has an earlier version begun this very run in --out? Sets the members begun_* of `settings`. `now`
+ * has the reward and the keys that are given. */
+orw_status orw_tune_migrate_folder(const tune_request *request, const orw_dictionary *now, tune_settings *settings);
 /* The file of examples/ that a run of 0.4.0 starts from in place of `name`; both without their ending. */
 const char *orw_tune_migrate_defaults(const char *name);
 
