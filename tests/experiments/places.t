@@ -32,7 +32,7 @@ aside=$(moved out)
 once out --set weight.tau=7 --set sweep.nft=0 --set nft.beta=3
 is "$status $(moved out)" "0 $aside" "a key of another method changes no run of this one"
 once over --set run.orw.nft.beta=3
-is "$status $(printf '%s\n' "$err" | grep -c "--set: found 'nft.beta=3'.* orw.* nft")" "2 1" "nor may it name one"
+is "$status $(printf '%s\n' "$err" | grep -c -e "--set: found 'nft.beta=3'.* orw.* nft")" "2 1" "nor may it name one"
 
 # ---- refused
 stop cut
