@@ -46,7 +46,7 @@ static orw_status open_trial(const orw_batch *batch, trial *try) {
     *try = (trial){.batch = *batch, .own = malloc(2 * count * sizeof(double))};
     if (!try->own) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %zu samples", count);
     try->batch.reward = try->own;
-    try->batch.weight = (float *)(try->own + count);
+    try->batch.weight = (void *)(try->own + count); /* two rows of floats in one of doubles */
     if (!batch->log_ratio) return ORW_OK;
     try->batch.log_ratio = try->batch.weight + count;
     for (size_t i = 0; i < count; i++)

@@ -15,7 +15,8 @@
 
 const orw_option orw_clip_options[] = {
     {"reward.text", ORW_TEXT, "", "", 0, 0, NULL,
-     "what the reward clip wants to see; {} in it stands for a sample's own caption, as does no text at all",
+     "what the reward clip wants to see; {} in it stands for a sample's own caption, as does no text at all. "
+     "In steering: \"an image of\" a class of the data",
      ORW_STAGE_EVALUATE},
     {"clip.model", ORW_TEXT, "", "siglip-base", 0, 0, NULL,
      "the image-text model: a name that data/fetch knows, or a folder of transformers with a SigLIP or a CLIP",
