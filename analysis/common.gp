@@ -6,6 +6,7 @@ if (format eq "svg") { set terminal svg size 820,figure_high font "DejaVu Sans,1
 if (format eq "png") { set terminal pngcairo size 1640,2 * figure_high font "DejaVu Sans,13" fontscale 2 linewidth 2 pointscale 2 background rgb "white" }
 if (format eq "pdf") { set terminal pdfcairo size 820 / 96.0 in,figure_high / 96.0 in font "DejaVu Sans,13" fontscale 0.75 background rgb "white" }
 set output output
+if (format eq "pdf") { title = ""; caption = "" } # they belong to the paper that takes it
 set label 2 title at screen 0.015, screen 0.965 left font ",14" noenhanced
 set tmargin 3.5
 # A caption longer than the figure is wide is wrapped, in up to five lines.

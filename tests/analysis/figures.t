@@ -44,6 +44,16 @@ printf '#!/bin/sh\nexec "%s" -e "set terminal absent"\n' "$gnuplot" > tools/gnup
 chmod +x tools/gnuplot
 fails "does not draw SVG" "a gnuplot that draws nothing" env PATH="$PWD/tools:$PATH" "$orw" report out --profile quick
 
+# ---- for a paper of one's own; 4.303 x 0.1 / sqrt(3) = 0.2484
+printf '* distance:0:0.5:0\na orw 0 reward_mean:0:2:0.1 reward.text=5%%_&_{}\nb orw 1 reward_mean:0:-1:0 reward.text=b\n' | "$ORW_ROOT/tests/analysis/world.pl" own mine
+"$steps" draw --out own --quiet > /dev/null
+is "$(cut -f 2-5 own/figures/mine/final_values.tsv | sed -n '2p; 4p' | xargs)" "0 0 3 0 -1 0 3 0.5" "a table comes as plain numbers"
+like "$(grep -v '^#' own/figures/mine/final_values.tsv)" '	2	0\.2484[0-9]*	3	' "with half the interval and the count of seeds"
+# shellcheck disable=SC1003,SC2016 # LaTeX
+is "$(sed -n 6p own/figures/mine/final_values.tex)" '$\alpha$ = 0, 5\%\_\&\_\{\} & 2.0 $\pm$ 0.2 & 0.50 & -- \\' "and as LaTeX"
+script=own/figures/data/mine/reward_vs_distance.gp
+is "$(grep -c 'with lines' $script) $(grep -c filledcurves $script)" "2 2" "six runs of two settings get two lines and two bands"
+
 # ---- seven methods, of which ddpo goes a hundred times as far as the others
 { for method in orw raft reft awm nft sft; do echo "$method $method 0"; done; echo 'ddpo ddpo 0 distance:0:10'; } |
     sed '1i * reward_mean:0:1 distance:0:0.1' | sed '/^sft/s/$/ distance:0:0.2/' | "$ORW_ROOT/tests/analysis/world.pl" many mine 1

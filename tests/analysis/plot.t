@@ -49,14 +49,13 @@ like "$status $out" '^0 ' "a running job is read"
 like "$out" 'A.*\*' "and its reward plotted against its distance"
 like "$(plot column $live round)" '\*' "the first column goes by its name"
 like "$(plot column live/finetune/runs/base/run.h5 $live 2> /dev/null)" 'metrics/reward_mean' "the base model's log, which has no rounds, does not decide the table"
-like "$(plot band live/finetune/runs/base/run.h5 $live evaluation/reward_mean 2>&1)" 'warning: .*differ' "a mean over different settings gets a warning"
-unlike "$(plot band $live $live 2>&1)" differ "and one over the same setting does not"
+bands() { plot band "$@" | sed -n 's/^ *\(.*\), mean of \([0-9]*\).*/\1: \2/p' | paste -sd '|'; }
+is "$(bands $live live/finetune/runs/base/run.h5 $live evaluation/reward_mean)" "orw-alpha0.3: 2|base: 1" "each setting gets a band"
 kill -KILL $job
 wait $job 2> /dev/null
 for reward in brightness jpeg_size; do
     orw run "$ORW_ROOT/experiments/finetune/smoke.conf" --out $reward --set pretrain.updates=2 --set pretrain.warmup=0 --set finetune.rounds=1 \
         --set run.orw.alpha=0.3 --set run.seeds=1,2 --set reward=$reward > live.log 2>&1
 done
-unlike "$(plot band brightness/finetune/runs/orw-*/run.h5 2>&1)" differ "nor one over seeds"
-like "$(plot band brightness/finetune/runs/orw-*1/run.h5 jpeg_size/finetune/runs/orw-*1/run.h5 2>&1)" 'warning: .*differ' "but one over two rewards"
+is "$(bands brightness/finetune/runs/orw-*/run.h5 jpeg_size/finetune/runs/orw-*1/run.h5)" "orw-alpha0.3 (1): 2|orw-alpha0.3 (2): 1" "seeds share one, and rewards do not"
 done_testing

@@ -38,6 +38,7 @@ unset MPIRUN
 like "$err" 'launcher: invalid account' "so does what another program says as it fails"
 
 for format in svg png pdf; do exists "out/figures/compression-digits/figure-4.$format" "Figure 4 as $format"; done
+exists out/figures/compression-digits/samples.pdf "and the samples alone as PDF"
 is "$(awk '!/^#/ { print $1 }' out/figures/data/compression-digits/figure-4-2.dat | xargs)" "0 0.1 0.5 1" "a point for each α"
 is "$(awk '$1 == 0.5 { printf "%.6g", $2 }' out/figures/data/compression-digits/figure-4-2.dat)" \
     "$("$ORW" export out/compression-digits/runs/orw-alpha0.5-seed1/run.h5 evaluation | awk -F '\t' 'END { printf "%.6g", $8 }')" "which is the run's last distance"

@@ -23,5 +23,5 @@ curves() { perl -0ne 'print scalar grep { / L[^\n]* L|<polygon/ } (split /id="gn
 is "$(grep -oh '[a-z]*\.\(svg\|png\|pdf\)' recipe*.sh | xargs)" "grid.png runs.svg band.svg tradeoff.svg" "these are the recipes' images"
 is "$(od -A n -t u1 -j 16 -N 8 grid.png | awk '{ print ($3 * 256 + $4 >= 8 * 28), ($3 == $7 && $4 == $8) }')" "1 1" "the grid has 8 by 8 digits"
 is "$(curves runs.svg) $(curves tradeoff.svg)" "3 3" "the plots of runs have a curve for each"
-is "$(curves band.svg)" 2 "that of seeds has a band and a mean"
+is "$(curves band.svg)" 3 "that of seeds has a mean for each setting, and a band for the one with two seeds"
 done_testing

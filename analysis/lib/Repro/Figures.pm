@@ -41,9 +41,9 @@ sub check_users_row {
     my $expect = sub { my ($column, $what, $good) = @_; refuse($row, "$column: found '$row->{$column}', expected $what") unless $good };
     my @quantities = split ' ', $row->{quantity};
     my $some = @quantities || 1;
-    my $count = { pairs => 2, frontier => 2, tradeoff => 2, samples => 0, curves => min(2, $some), rounds => min(2, $some), table => $some }->{ $row->{kind} } // 1;
+    my $count = { pairs => 2, frontier => 2, paths => 2, tradeoff => 2, samples => 0, curves => min(2, $some), rounds => min(2, $some), table => $some }->{ $row->{kind} } // 1;
     $expect->('name', 'up to 64 letters, digits, _ and -', scalar $row->{name} =~ /\A\w[\w-]{0,63}\z/a);
-    $expect->('kind', 'curves, rounds, alpha, pairs, frontier, tradeoff, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
+    $expect->('kind', 'curves, rounds, alpha, pairs, frontier, paths, tradeoff, table, samples, columns or best', is_kind($row->{kind}) && $row->{kind} !~ /\.gp\z/);
     $expect->('quantity', "$count of the columns of the evaluations", @quantities == $count);
     $expect->('value', 'base, end, gain or relative', is_value($row->{value}) && !takes_two($row->{value})) if $row->{value} ne '';
     $expect->('place', 'own or folded', scalar $row->{place} =~ /\A(?:own|folded)\z/);
@@ -71,7 +71,7 @@ sub users_figures {
 sub declared_figures {
     my ($results, $experiment) = @_;
     my @rows = read_table("$results->{home}/figures.tsv", qw(name experiment place title kind quantity value runs samples paper caption));
-    is_kind($_->{kind}) or refuse($_, "kind: found '$_->{kind}', expected curves, rounds, alpha, pairs, frontier, tradeoff, table, columns, best or a gnuplot script") for @rows;
+    is_kind($_->{kind}) or refuse($_, "kind: found '$_->{kind}', expected curves, rounds, alpha, pairs, frontier, paths, tradeoff, table, columns, best or a gnuplot script") for @rows;
     my %applies = ($experiment->{name} => 1, "$experiment->{subject}*" => 1, '*' => $experiment->{name} ne 'theory');
     @rows = grep { $applies{ $_->{experiment} } } @rows;
     for my $column (($experiment->{own}{claims} // '') =~ /(?:\A|,) *([a-z]\w*)/g) {
@@ -218,6 +218,13 @@ sub draw_plots {
     return ((map { [ panel => "data/$at->{name}/$_->{name}-panel.svg" ] } @$panels), map { [ legend => $_->{label}, $_->{colour}, $_->{line} ? $_->{dash} : 0, $_->{mark} // 0 ] } @legend);
 }
 
+# The report shows grids of samples as they are, so a figure of nothing else needs only its PDF.
+sub draw_sheets {
+    my ($at, $name, $sheets) = @_;
+    write_file("$at->{data}/$name.gp", page_script({ panels => [], legend => [], sheets => [ map { +{ %{ placed_sheet($at, @$_) }, is_odd => 1 } } @$sheets ], caption => '' }));
+    return draw_with_cairo($at, [ "$name.gp", "$at->{figures}/$name.pdf" ]);
+}
+
 # What tells the runs of a figure's panels apart; empty where they begin with the same setting.
 sub headings_of {
     my @firsts = map { $_->{settings}[0] } @_;
@@ -270,6 +277,8 @@ sub draw_figure {
         return unless @sheets || any { $_->{table} } @panels;
         $below = '';
     }
+    draw_sheets($at, $name, \@sheets) if @sheets && !@plots && !$script && $at->{has_gnuplot};
+    for my $panel (grep { $_->{files} } @panels) { write_file("$at->{figures}/$panel->{name}.$_", @{ $panel->{files}{$_} }) for keys %{ $panel->{files} } }
     my @sources = uniq map { "$at->{name}/runs/$_->{name}/run.h5" } grep { $_->{name} } map { values %{ $_->{by_seed} } } map { @{ $_->{settings} } } @panels;
     write_file("$at->{figures}/$name.about", map { join("\t", map { tr/\t\n/  /r } @$_) . "\n" } [ title => $title ], [ caption => $below ], [ place => $rows[0]{place} ],
         [ claims => $rows[0]{claims} // '' ], @drawn, (map { [ table => $_->{table} ] } grep { $_->{table} } @panels),

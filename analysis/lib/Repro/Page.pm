@@ -167,7 +167,7 @@ sub page_script {
     my $plots_width = $is_beside ? min(5.4, WIDTH - $legend_width) : WIDTH;
     push @texts, map { entry($legend->[$_], $plots_width + 0.05, $top + 0.2 + 0.17 * $_) } 0 .. $#$legend if $is_beside;
     $add->(\@commands, plots_part($top, $plots_width, @$panels));
-    $add->(\@texts, legend_below($top, @$legend)) unless $is_beside;
+    $add->(\@texts, legend_below($top, @$legend)) if @$legend && !$is_beside;
     $add->(\@commands, sheets_part($top, @$sheets)) if @$sheets && !$page->{sheets_first};
     my @lines = wrapped($page->{caption}, WIDTH - 0.1, 6.5);
     return script(WIDTH, sprintf("format eq 'pdf' ? %.2f : %.2f", $top + 0.02, $top + 0.1 + 0.125 * @lines), @commands, 'eval bare', @texts,

@@ -8,6 +8,7 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(first max min uniq);
 use Repro::Controls qw(is_control with_controls);
+use Repro::Latex qw(tabular);
 use Repro::Measure qw(series training_rewards values_of);
 use Repro::Paper qw(paper_by_alpha paper_curve);
 use Repro::Plot qw(share_axes);
@@ -75,7 +76,7 @@ sub mean_curve {
     push @{ $at{ $_->[0] } }, $_->[1] for map { points_of($runs[$_], $quantity, $along, $rounds[$_]) } 0 .. $#runs;
     my @rows = map { my $found = interval(@{ $at{$_} }); [ $_, @$found{qw(mean n low high)}, $found->{half} // 0 ] } sort { $a <=> $b } keys %at;
     my $is_sparse = $by_round && !@rounds && @rows < 4 && ($runs[0]{rows}[-1]{round} // 0) > $#rows; # a line would invent the rounds between
-    return stored($data, $file, [ $along, qw(mean n low high half) ], \@rows, dy => 6, interval => $is_sparse ? 'bars' : 'band', marks => 'some', no_line => $is_sparse,
+    return stored($data, $file, [ $along, qw(mean n low high half) ], \@rows, dy => 6, interval => $is_sparse ? 'bars' : '', band => !$is_sparse, marks => 'some', no_line => $is_sparse,
         block => @rounds ? ($rounds[0][1] // [1])->[0] : 0);
 }
 
@@ -214,21 +215,22 @@ sub mean_point {
 }
 
 # The first quantity against the second, as means over seeds: the path of settings that can stop, and the end of the others.
+# The kind `paths` has the path of every setting, in a band.
 sub frontier {
     my ($results, $data, $row, $name, @settings) = @_;
     my ($y, $x) = split ' ', $row->{quantity};
     my @looks = looks_of(@settings);
-    my @series;
+    my ($all, @series) = ($row->{kind} eq 'paths');
     for my $s (0 .. $#settings) {
         my @runs = values %{ $settings[$s]{by_seed} };
         my ($across, $up) = map { my $quantity = $_; [ map { [ series($_, $quantity) ] } @runs ] } $x, $y;
-        my @shown = ((can_stop($settings[$s]{first}) ? 0 .. min(map { $#$_ } @$up) - 1 : ()), -1);
+        my @shown = (($all || can_stop($settings[$s]{first}) ? 0 .. min(map { $#$_ } @$up) - 1 : ()), -1);
         my $point = sub { my ($i) = @_; [ mean_point(map { [ map { $_->[$i] } @$_ ] } $across, $up) ] };
         push @series, stored($data, "$name." . ($s + 1) . '.dat', [ $x, $y, "half_$x", "half_$y" ], [ map { $point->($_) } @shown ], @{ $looks[$s] },
-            dx => 3, dy => 4, interval => 'end', marks => 'end', thin => 1, no_line => @shown == 1);
+            dx => 3, dy => 4, interval => 'end', band => $all, marks => 'end', thin => 1, no_line => @shown == 1);
     }
     push @series, map { base_mark($data, $name, [ $x, $y ], $settings[0], $_) } (first { !$_->{no_line} } @series) // ();
-    return { method => over_seeds(@settings) . ' Lines begin at the base model, and have a small mark at each evaluation.',
+    return { method => over_seeds(@settings) . ' Lines begin at the base model, and have a small mark at each evaluation.' . ($all ? ' Bands are vertical intervals.' : ''),
         plot => plot_of_pair($results, $row, $settings[0], @series) };
 }
 
@@ -255,17 +257,17 @@ sub table {
     my ($results, $data, $row, $name, @settings) = @_;
     my @quantities = split ' ', $row->{quantity};
     my @names = ('setting', (map { described($results, $_, $settings[0])->{words} } @quantities), $row->{paper} ? 'the paper' : ());
-    my (%paper, @lines);
+    my (%paper, @lines, @numbers);
     @paper{ 'base', split ' ', $row->{runs} } = map { s{/}{ / }gr } split ' ', $row->{paper};
     my @labels = (base_label($settings[0]), labels_of(@settings));
     for my $setting ($settings[0], @settings) {
-        my %line;
-        @line{@names} = ($labels[@lines], (map { with_interval(interval(values_of(@lines ? 'end' : 'base', $_, $setting))) } @quantities),
-            $paper{ @lines ? $row->{selector_of}{$setting} : 'base' });
-        push @lines, \%line;
+        my @found = map { interval(values_of(@lines ? 'end' : 'base', $_, $setting)) } @quantities;
+        push @numbers, [ $labels[@lines] =~ tr/\t\n/  /r, map { defined ? sprintf '%.9g', $_ : 'nan' } map { @$_{qw(mean half n)} } @found ];
+        push @lines, [ $labels[@lines], (map { with_interval($_) } @found), $row->{paper} ? $paper{ @lines ? $row->{selector_of}{$setting} : 'base' } : () ];
     }
-    write_table("$data/$name.dat", \@names, @lines);
-    return { table => "$name.dat", method => over_seeds(@settings) };
+    write_table("$data/$name.dat", \@names, map { my %line; @line{@names} = @$_; \%line } @lines);
+    unshift @numbers, [ '# setting', map { ($_, "${_}_half", "${_}_seeds") } @quantities ];
+    return { table => "$name.dat", method => over_seeds(@settings), files => { tex => [ tabular(\@names, @lines) ], tsv => [ map { join("\t", @$_) . "\n" } @numbers ] } };
 }
 
 sub rows_of_setting {
@@ -333,7 +335,7 @@ sub best {
         : 'Of the final samples of all seeds.') . chosen_words(12, $sets->[0]) };
 }
 
-my %KINDS = (curves => \&curves, rounds => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, tradeoff => \&tradeoff, table => \&table, columns => \&columns, best => \&best);
+my %KINDS = (curves => \&curves, rounds => \&curves, alpha => \&alpha, pairs => \&pairs, frontier => \&frontier, paths => \&frontier, tradeoff => \&tradeoff, table => \&table, columns => \&columns, best => \&best);
 
 sub is_kind { return $KINDS{ $_[0] } || $_[0] eq 'samples' || $_[0] =~ m{\A[a-z/]+\.gp\z} }
 
@@ -367,7 +369,7 @@ sub panel_of {
 # One plot cannot tell many methods apart, so each gets a panel with a { legend } of its own, beside the first setting. Nothing for few methods.
 sub panels_by_method {
     my ($results, $experiment, $row) = @_;
-    return unless $row->{kind} =~ /\A(?:curves|rounds|pairs|frontier|tradeoff)\z/;
+    return unless $row->{kind} =~ /\A(?:curves|rounds|pairs|frontier|paths|tradeoff)\z/;
     my @settings = with_controls($experiment, settings_in($experiment, $row));
     my @methods = uniq map { $_->{first}{method} } @settings;
     return if @methods <= MOST_METHODS;

@@ -4,7 +4,7 @@ package Repro::Plot;
 #
 # An axis:   { label, least, most } with what the quantity can be, or ''; `whole` numbers; `log`; or `knee`, above which it turns logarithmic.
 # A series:  { file, rows, meaning, label }, with x and y in its first two columns, or a { level }. It may have the columns `dx` and `dy` with
-#            half widths of intervals; `interval`: band, bars or end; `marks`: some, all or end; `no_line`; `thin`; a `line_file` of its own.
+#            half widths of intervals; a `band`; `interval`: bars or end; `marks`: some, all or end; `no_line`; `thin`; a `line_file` of its own.
 #            Styles.pm adds { style }.
 
 use strict;
@@ -29,7 +29,7 @@ sub extent {
     for my $one (@series) {
         push @values, $one->{level} if defined $one->{level} && $half eq 'dy';
         for my $row (grep { defined $_->[0] && defined $_->[1] } @{ $one->{rows} // [] }) {
-            my $reach = $one->{$half} && ($one->{interval} ne 'end' || $row == $one->{rows}[-1]) && $row->[ $one->{$half} - 1 ] || 0;
+            my $reach = $one->{$half} && ($one->{band} && $half eq 'dy' || $one->{interval} ne 'end' || $row == $one->{rows}[-1]) && $row->[ $one->{$half} - 1 ] || 0;
             push @values, $row->[$column], map { inside($axis, $row->[$column] + $_) } -$reach, $reach;
         }
     }
@@ -111,13 +111,12 @@ sub ends_of {
     return (length $least ? "($low < $least ? $least : $low)" : "($low)", length $axis->{most} ? "($high > $axis->{most} ? $axis->{most} : $high)" : "($high)");
 }
 
-sub interval_clause {
+sub band_clause { my ($one, $y) = @_; return quoted($one->{file}) . ' using ' . join(':', 1, ends_of($y, 2, $one->{dy})) . " with filledcurves linecolor rgb '$one->{style}{colour}'" }
+
+sub bars_clause {
     my ($one, $x, $y) = @_;
-    my ($file, $colour) = (quoted($one->{file}), $one->{style}{colour});
-    my $up = join ':', ends_of($y, 2, $one->{dy});
-    return "$file using 1:$up with filledcurves linecolor rgb '$colour'" if $one->{interval} eq 'band';
-    return $file . ($one->{interval} eq 'end' ? " every ::$#{ $one->{rows} }" : '') . ' using 1:2:' . join(':', ends_of($x, 1, $one->{dx}))
-        . ":$up with xyerrorbars pointtype 0 pointsize 0 linewidth 0.8 linecolor rgb '$colour'";
+    return quoted($one->{file}) . ($one->{interval} eq 'end' ? " every ::$#{ $one->{rows} }" : '') . ' using ' . join(':', 1, 2, ends_of($x, 1, $one->{dx}), ends_of($y, 2, $one->{dy}))
+        . " with xyerrorbars pointtype 0 pointsize 0 linewidth 0.8 linecolor rgb '$one->{style}{colour}'";
 }
 
 # On a long curve about five marks, each style's at other places, so that curves which coincide all show.
@@ -137,9 +136,8 @@ sub line_clauses {
 sub plot_commands {
     my ($plot, $x, $y) = @_;
     my @series = @{ $plot->{series} };
-    my $intervals = sub { my ($kinds) = @_; map { interval_clause($_, $x, $y) } grep { ($_->{interval} // '') =~ $kinds } @series };
-    my @clauses = ($intervals->(qr/band/), (map { line_clauses($_) } grep { $_->{style}{of_paper} } @series), $intervals->(qr/bars|end/),
-        map { line_clauses($_) } grep { !$_->{style}{of_paper} } @series);
+    my @clauses = ((map { band_clause($_, $y) } grep { $_->{band} } @series), (map { line_clauses($_) } grep { $_->{style}{of_paper} } @series),
+        (map { bars_clause($_, $x, $y) } grep { $_->{interval} } @series), map { line_clauses($_) } grep { !$_->{style}{of_paper} } @series);
     return (axis_commands(x => $x), axis_commands(y => $y), 'plot ' . join ", \\\n     ", @clauses);
 }
 
