@@ -28,7 +28,7 @@ like "$(c6)" '| - | not run | not run |$' "and a claim without one is not run"
 found=$("$ORW_ROOT/scripts/dev/update-readme.sh" --frob 2>&1)
 is $? 2 "an unknown argument is refused"
 mkdir -p tree/scripts/dev tree/docs
-cp -r "$ORW_ROOT/scripts/dev/update-readme.sh" "$ORW_ROOT/scripts/dev/tuning" tree/scripts/dev
+cp -r "$ORW_ROOT/scripts/dev/update-readme.sh" "$ORW_ROOT/scripts/dev/keys.awk" "$ORW_ROOT/scripts/dev/tuning" tree/scripts/dev
 cp -r "$ORW_ROOT/experiments" "$ORW_ROOT/analysis" tree
 cp "$ORW_ROOT/docs/results.md" "$ORW_ROOT/docs/running.md" "$ORW_ROOT/docs/tune.md" tree/docs
 sed '$d' "$ORW_ROOT/docs/keys.md" > tree/docs/keys.md
@@ -38,9 +38,7 @@ tree/scripts/dev/update-readme.sh
 is $? 0 "it is written"
 cmp -s tree/docs/keys.md "$ORW_ROOT/docs/keys.md"
 report $? "and is the one that comes with the source"
-for experiment in "$ORW_ROOT"/experiments/*/main.c; do
-    name=$(basename "$(dirname "$experiment")")
-    like "$(cat tree/docs/keys.md)" "^## $name" "$name has its part of it"
-done
+is "$(awk '/^## / { part++ } part == 1 && /^[|] `/' tree/docs/keys.md | wc -l)" 20 "it opens with twenty keys"
+is "$(grep -o '^| `[^`]*' tree/docs/keys.md | sort | uniq -d)" "" "and has no key twice"
 
 done_testing
