@@ -6,9 +6,11 @@ import itertools
 import math
 import mmap
 import os
+import resource
 import signal
 import struct
 import sys
+import time
 from collections.abc import Callable, Iterator
 from typing import Any, BinaryIO
 
@@ -25,7 +27,7 @@ from .worker.loading import import_file
 from .worker.serve import REFUSED, message, private_streams
 
 REQUEST, DONE = struct.Struct("4i2Q"), struct.pack("<I", 0)
-DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE, SAVE_LORA = range(6)
+DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE, SAVE_LORA, USAGE = range(7)
 SLOTS = 3  # vectors of weights. Another one follows, for gradients and for the network's own values.
 
 
@@ -43,8 +45,8 @@ def texts_in(path: str) -> list[str]:
 
 
 class Passes:
-    def __init__(self, flow: Flow, description: dict[str, Any], weights: str, arrays: str) -> None:
-        self.flow, self.description, self.arrays_path = flow, description, arrays
+    def __init__(self, flow: Flow, description: dict[str, Any], weights: str, arrays: str, began: float) -> None:
+        self.flow, self.description, self.arrays_path, self.began = flow, description, arrays, began
         self.parameters, self.like = list(flow.trained().values()), flow.like()
         self.shared = [flow.split(vector) for vector in share(weights, (SLOTS + 1) * 4 * description["parameters"]).chunk(SLOTS + 1)]
         self.slots: list[list[Any]] = [[] for _ in range(SLOTS)]  # float32 on the CPU stays in the shared memory
@@ -84,6 +86,10 @@ class Passes:
         with open(self.arrays_path, "r+b") as file:
             file.write("".join(f"{key}\0{value}\0" for key, value in self.description.items()).encode(errors="replace") + b"\0")
 
+    def write_usage(self) -> None:
+        usage = time.process_time() - self.began, 1024 * resource.getrusage(resource.RUSAGE_SELF).ru_maxrss
+        self.arrays[:4].view(torch.float64).copy_(torch.tensor(usage, dtype=torch.float64))
+
     def forward(self, count: int, record: bool, name: int) -> None:
         view = self.view(count, self.flow.shape, self.channels_last)
         labels = self.arrays[count : 2 * count].view(torch.int32).long() if self.flow.count else None
@@ -118,6 +124,8 @@ class Passes:
             self.slots[slot] = [shared.to(own.device, own.dtype) for shared, own in zip(self.shared[slot], self.parameters)]
         if operation == DESCRIBE:
             return self.write_description()
+        if operation == USAGE:
+            return self.write_usage()
         if operation == SAVE_LORA:
             return self.flow.save_lora_weights(*texts_in(self.arrays_path))  # type: ignore[attr-defined,no-any-return]
         with self.using([] if operation == DECODE else self.slots[slot]):
@@ -139,11 +147,11 @@ def refusal_of(error: BaseException, path: str) -> str:
 
 def answers(find: Callable[[list[str]], tuple[Flow, dict[str, Any]]], path: str, words: list[str], source: BinaryIO) -> Iterator[bytes]:
     """One for each request. `words` end with the paths of the shared memory, where the prompts are at first."""
-    passes = None
+    passes, began = None, time.process_time()
     while len(request := source.read(REQUEST.size)) == REQUEST.size:
         try:
             with torch.inference_mode(False):
-                passes = passes or Passes(*find(texts_in(words[-1])), *words[-2:])
+                passes = passes or Passes(*find(texts_in(words[-1])), words[-2], words[-1], began)
                 passes.answer(*REQUEST.unpack(request))
         except (Exception, SystemExit) as error:
             yield message(REFUSED, refusal_of(error, path))

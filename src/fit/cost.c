@@ -9,13 +9,14 @@
 
 #include "base/local.h"
 #include "encoder/shareable.h"
+#include "model/torch.h"
 #include "muon.h"
 
 /* Not the wall's: a login node has other work. */
 double orw_cpu_seconds(void) {
     struct timespec now;
     clock_gettime(CLOCK_PROCESS_CPUTIME_ID, &now);
-    return (double)now.tv_sec + 1e-9 * (double)now.tv_nsec;
+    return (double)now.tv_sec + 1e-9 * (double)now.tv_nsec + orw_torch_usage().seconds;
 }
 
 bool orw_cost_recall(orw_estimator *estimator, const char *name, orw_unit_cost *unit) {
@@ -49,13 +50,13 @@ orw_status orw_cost_measure(orw_estimator *estimator, const char *name, orw_time
     double seconds = 0;
     if (orw_cost_recall(estimator, name, unit)) return ORW_OK;
     ORW_CALL(orw_tape_create(&tape));
-    const double began = orw_cpu_seconds();
+    const double began = orw_cpu_seconds(), held = orw_torch_usage().bytes;
     ORW_CALL(time_calls(step, context, tape, few, 0, &seconds));
     const int count = (int)fmax(few, fmin(most, few * usual / seconds));
     if (count > few) ORW_CALL(time_calls(step, context, tape, count, 0, &seconds));
     if (seconds < longest) ORW_CALL(time_calls(step, context, tape, count, shortest, &seconds));
     estimator->timed += orw_cpu_seconds() - began;
-    *unit = (orw_unit_cost){seconds / count, (double)orw_tape_peak(tape) / count};
+    *unit = (orw_unit_cost){seconds / count, ((double)orw_tape_peak(tape) + orw_torch_usage().bytes - held) / count};
     return orw_cost_remember(estimator, name, *unit);
 }
 
@@ -66,7 +67,7 @@ void orw_cost_hold(orw_estimator *estimator, double bytes) {
     if (about && fscanf(about, "%*f %lf", &pages) != 1) pages = 0;
     if (about) fclose(about);
     const double own = fmax(0, pages * (double)sysconf(_SC_PAGESIZE) - (double)orw_shareable_bytes(estimator->comm));
-    estimator->cost->bytes = fmax(estimator->cost->bytes, own + mpi + bytes);
+    estimator->cost->bytes = fmax(estimator->cost->bytes, own + mpi + orw_torch_usage().bytes + bytes);
 }
 
 /* ---------------------------------------------------------------- updates --------------------------------------- */

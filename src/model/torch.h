@@ -1,9 +1,9 @@
 /* torch.h - flows whose network runs in PyTorch (docs/pytorch.md).
  *
  * A source is a Python file that returns an orw.Flow, FILE.py or FILE.py:FUNCTION, or the folder of a pipeline with a
- * text encoder. Such
- * a network's flat vector has the trained parameters alone, and its model file names no code. So its passes go to the
- * source that this process has opened last, which must have the same frozen parameters. Nothing here is collective. */
+ * text encoder. Such a network's flat vector has the trained parameters alone, and its model file names no code. So
+ * its passes go to the source that this process has opened last, which must have the same frozen parameters. Nothing
+ * here is collective. */
 #ifndef ORW_MODEL_TORCH_H
 #define ORW_MODEL_TORCH_H
 
@@ -23,6 +23,11 @@ orw_status orw_torch_save_lora(const char *source, const char *policy, const cha
 orw_status orw_torch_create(const char *source, orw_network **network, float **values);
 /* What it says of itself for a provenance: the names of its conditions, its device. */
 orw_status orw_torch_provenance(const char *source, orw_dictionary *into);
+/* The CPU time and the peak resident memory of the open source's process; zeros where none is open. */
+typedef struct orw_usage {
+    double seconds, bytes;
+} orw_usage;
+orw_usage orw_torch_usage(void);
 bool orw_network_is_torch(const orw_network *network);
 bool orw_torch_has_decoder(const orw_network *network); /* accepts any network, and NULL */
 

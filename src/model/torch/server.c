@@ -14,7 +14,7 @@
 #include "model/torch.h"
 #include "parallel/child.h"
 
-enum { DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE, SAVE_LORA };
+enum { DESCRIBE, FORWARD, RECORD, BACKWARD, DECODE, SAVE_LORA, USAGE };
 enum { SLOTS = 3 }; /* vectors of weights that the server holds: those of v, v_old and v_ref */
 
 typedef struct request {
@@ -203,6 +203,14 @@ orw_status orw_torch_save_lora(const char *source, const char *policy, const cha
     ORW_CALL(orw_torch_open(source));
     ORW_CALL(put_list(paths));
     return ask((request){.operation = SAVE_LORA});
+}
+
+/* A server that has failed says so at its next pass. */
+orw_usage orw_torch_usage(void) {
+    orw_usage usage = {0};
+    if (self.description && ask((request){.operation = USAGE}) == ORW_OK)
+        memcpy(&usage, self.arrays.data, sizeof usage);
+    return usage;
 }
 
 /* A vector keeps its slot, and a new one takes the slot that has rested longest. Comparing costs a small part of any
