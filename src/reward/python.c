@@ -27,12 +27,12 @@ static const unsigned char adapter[] = {
     0};
 
 enum { MOST_LISTED = 112 };
-_Static_assert(7 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
+_Static_assert(8 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
 
 /* The texts of the words behind the interpreter's. */
 typedef struct arguments {
     char start[2048], file[ORW_REWARD_ARGUMENT], function[ORW_REWARD_ARGUMENT], flags[48];
-    char record[ORW_FORMATTED], key[ORW_REWARD_IDENTITY];
+    char packages[ORW_FORMATTED], record[ORW_FORMATTED], key[ORW_REWARD_IDENTITY];
     char listed[][ORW_PATH]; /* the preamble follows them */
 } arguments;
 
@@ -69,18 +69,20 @@ static const char fallback[] =
     "import importlib.util, os\n"
     "_other = '/usr/bin/python3'\n"
     "if not importlib.util.find_spec('numpy') and os.system(_other + ' -I -c \"import numpy\" 2> /dev/null') == 0:\n"
-    "    if 'trial' in sys.argv[3]: print('python3 has no NumPy, so', _other, 'runs the reward', file=sys.stderr)\n"
+    "    if 'trial' in sys.argv[4]: print('python3 has no NumPy, so', _other, 'runs the reward', file=sys.stderr)\n"
     "    os.execv(_other, [_other, '-c', _start] + sys.argv[1:])\n";
 
 static const char *interpreter_of(const orw_config *config) {
     return orw_config_text(config, orw_python_options[0].key);
 }
 
-/* -c puts the working directory into the search path, where a file could hide a module of Python's own. */
+/* -c puts the working directory into the search path, where a file could hide a module of Python's own. The
+ * package orw, which the file of a flow imports, need not be installed. */
 static void write_start(const orw_config *config, arguments *into) {
     const char *prepare = "import sys; sys.path[:] = filter(None, sys.path)";
     const char *serve =
-        ORW_FORMAT("_, *_texts = sys.stdin.buffer.read(%zu).decode().split(chr(12))\n"
+        ORW_FORMAT("sys.path.append(sys.argv.pop(1))\n"
+                   "_, *_texts = sys.stdin.buffer.read(%zu).decode().split(chr(12))\n"
                    "sys.modules['orw_worker'] = type(sys)('orw_worker')\n"
                    "for _name, _source in zip(_texts[::2], _texts[1::2]):\n"
                    "    _module = sys.modules['orw_worker.' + _name] = type(sys)('orw_worker.' + _name)\n"
@@ -141,7 +143,7 @@ static void append_time(char key[ORW_REWARD_IDENTITY]) {
     orw_append(key, ORW_REWARD_IDENTITY, " %lld", now.tv_sec * 1000000000LL + now.tv_nsec);
 }
 
-/* INTERPRETER -c START FILE FUNCTION FLAGS RECORD KEY LISTED..., as python/orw/worker/serve.py expects. */
+/* INTERPRETER -c START PACKAGES FILE FUNCTION FLAGS RECORD KEY LISTED...; python/orw/worker/serve.py gets FILE on. */
 static orw_status open_as(orw_reward *self, const orw_reward_host *host, const char *argument, bool trial) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *files = NULL;
     struct stat about;
@@ -174,10 +176,11 @@ static orw_status open_as(orw_reward *self, const orw_reward_host *host, const c
              quiet ? "quiet" : "", orw_scores_budget(host->scores) ? "budget" : "");
     orw_scores_locate(host->scores, self->name, argument, own->record, own->key);
     append_time(own->key);
+    orw_format(own->packages, "%s/python", orw_source_directory());
     char **word = me->words,
-         *more[] = {"-c", own->start, (char *)file, own->function, own->flags, own->record, own->key};
+         *more[] = {"-c", own->start, own->packages, (char *)file, own->function, own->flags, own->record, own->key};
     while (*word) word++;
-    if (me->command.caller) me->command.words = word + 2;
+    if (me->command.caller) me->command.words = word + 3;
     for (size_t w = 0; w < sizeof more / sizeof *more; w++) *word++ = more[w];
     orw_worker_watch(me, file);
     take_files(me, files, listed, sources, word);
