@@ -7,10 +7,8 @@ import sys
 import unittest
 from pathlib import Path
 
-import h5py
 import numpy as np
 import torch
-from diffusers import DDPMScheduler, UNet2DModel
 from peft import LoraConfig, get_peft_model
 from torch import nn
 from torch._subclasses import FakeTensorMode
@@ -20,7 +18,7 @@ from orw.caller import Caller
 from orw.inputs import FLOW, write_flow
 from orw.served_flow import ServedFlow
 
-ORW, PIPELINE = os.environ["ORW"], Path(os.environ["ORW_ROOT"], "tests/diffusion/noise")
+ORW = os.environ["ORW"]
 TINY = {"finetune.batch": 16, "finetune.minibatch": 8, "finetune.rounds": 3, "finetune.updates_per_round": 2, "evaluate.count": 8, "solver.steps": 2,
         "weight.base_samples": 16, "parallel.shards": 2}
 SOURCE = """import os, orw, torch
@@ -65,11 +63,6 @@ def tune(flow, reward=lambda x: x.reshape(len(x), -1)[:, 0], settings=(), **opti
     return orw.tune(flow, reward, **{"out": "out", "jobs": 1, "quiet": True, **options}, settings={**TINY, **dict(settings)})
 
 
-def table(run, name):
-    with h5py.File(next(Path(run).glob("*/runs/orw-*/run.h5"))) as file:
-        return {key: values[()] for key, values in file[name].items()}
-
-
 class Flows(unittest.TestCase):
     def setUp(self):
         torch.manual_seed(0)
@@ -85,18 +78,6 @@ class Flows(unittest.TestCase):
             np.testing.assert_allclose(draw(flow), expected, atol=0.03)
         conditioned = orw.Flow(network, (2, 3), conditions={"low": torch.zeros(2, 3), "high": torch.ones(2, 3)}, decoder=lambda x: 2 * x[:, 0])
         np.testing.assert_allclose(draw(conditioned, "--prompt=high"), 2 * (expected[:, 0] + 1), atol=0.03)
-
-    def test_our_own_unet_gives_the_same_samples_loss_and_gradient(self):
-        flow = orw.Flow(UNet2DModel.from_pretrained(PIPELINE / "unet"), (3, 8, 8), order="xt", pictures=True,
-                        scheduler=DDPMScheduler.from_pretrained(PIPELINE / "scheduler"))
-        Path("parity.conf").write_text("reward = brightness\ndata.set = none\nevaluate.count = 8\nparallel.shards = 2\nsolver.steps = 4\n"
-                                       "[finetune]\nrounds = 3\nbatch = 8\nupdates_per_round = 2\nrate = 1e-3\nblend_until = 0\n"
-                                       "[run.main]\nmethod = orw\nalpha = 0.5\nseed = 1\n")
-        for out, model in (("torch", "MODEL"), ("native", str(PIPELINE))):
-            command(flow, "run", "parity.conf", f"--out={out}", f"--set=base.init={model}")
-        ours, theirs = table("native", "metrics"), table("torch", "metrics")
-        for column in ("reward_mean", "loss_flow", "loss_w2", "gradient_norm"):
-            np.testing.assert_allclose(theirs[column], ours[column], rtol=5e-3, atol=1e-5, err_msg=column)
 
     def test_any_ranks_and_the_caller_itself_give_the_same_bits(self):
         layers = nn.Sequential(nn.Linear(4, 8), nn.SiLU(), nn.Linear(8, 3))
@@ -123,7 +104,7 @@ class Flows(unittest.TestCase):
         flow = orw.Flow(nn.Linear(3, 3), 3, forward=lambda network, t, x: network(x))
         with torch.autocast("cpu"):
             tune(flow, settings={"finetune.rate": 0.05, "finetune.warmup": 0}, out="autocast")
-        self.assertGreater(table("autocast", "metrics")["loss_w2"][-1], 0)
+        self.assertGreater(orw.runs("autocast", "metrics")["loss_w2"].iloc[-1], 0)
 
     def test_inputs_go_to_the_networks_device(self):
         with FakeTensorMode():

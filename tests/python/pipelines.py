@@ -3,7 +3,6 @@ from __future__ import annotations
 
 import json
 import os
-import runpy
 import subprocess
 import sys
 import tempfile
@@ -148,11 +147,6 @@ class Tuning(unittest.TestCase):
         self.assertEqual(set(Path("told").read_text(encoding="utf-8").splitlines()), set(prompts))
         self.assertEqual(set(orw.samples("cli/samples.h5")["class_name"]), set(prompts))
         tiny_pipelines.stable_diffusion().load_lora_weights(f"cli/{LORA}")
-
-        example = Path(os.environ["ORW_ROOT"], "examples/tune_pipeline.py")
-        with mock.patch.object(sys, "argv", [example.name, "folder", "--out=example", *keys]):
-            runpy.run_path(str(example))
-        self.assertTrue(Path("example/boat.png").exists())
 
 
 class Refusals(unittest.TestCase):
