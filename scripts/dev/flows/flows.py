@@ -102,9 +102,10 @@ class Case:
     network: Callable[[], nn.Module]
     data: Callable[[int], Tensor]
     violation: Callable[[Tensor], Tensor]  # of the data's rule, by each sample
-    rewards: dict[str, Callable[[Tensor], Tensor]]  # the defaults were chosen on the first
+    rewards: dict[str, Callable[[Tensor], Tensor]]  # the defaults were chosen without the last
     updates: int = 3000
     options: dict[str, Any] = field(default_factory=dict)
+    steps: int = 12  # of the midpoint rule, for the samples that are measured
 
     def flow(self, file: Path) -> orw.Flow:
         """Trains it, unless the file has its weights."""
@@ -129,7 +130,9 @@ class Case:
 
 CASES = {
     "ring": Case(Perceptron, ring, lambda x: (x.norm(dim=1) - 40).abs(),
-                 {"east": lambda x: x[:, 0] / x.norm(dim=1), "diagonals": lambda x: x.prod(1) / x.square().sum(1)}),
+                 {"east": lambda x: x[:, 0] / x.norm(dim=1), "diagonals": lambda x: x.prod(1) / x.square().sum(1),
+                  "three": lambda x: (3 * x[:, 1].atan2(x[:, 0])).sin(),
+                  "pair": lambda x: -torch.cdist(x, torch.tensor([[0.0, 40.0], [-40.0, 0.0]])).min(1).values}, steps=64),
     "waves": Case(Convolutions, waves, lambda x: x.norm(dim=1).std(1) / x.norm(dim=1).mean(1),
                   {"high": lambda x: x[:, 0].mean(1), "early": lambda x: x[:, 1, :4].mean(1)}),
     "chains": Case(Transformer, chains, lambda x: (x.diff(dim=1).norm(dim=2) - 0.3).abs().mean(1),

@@ -13,15 +13,15 @@ import torch
 from flows import CASES
 from torch import Tensor
 
-COUNT, STEPS = 2048, 12
+COUNT = 2048
 
 
 @torch.no_grad()
-def draw(flow: orw.Flow, seed: int) -> Tensor:
+def draw(flow: orw.Flow, seed: int, steps: int) -> Tensor:
     x = torch.randn(COUNT, *flow.shape, generator=torch.Generator().manual_seed(seed))
-    for step in range(STEPS):
-        t = torch.full((COUNT,), step / STEPS)
-        x = x + flow.predict(t + 0.5 / STEPS, x + 0.5 / STEPS * flow.predict(t, x, t, flow.like()), t, flow.like()) / STEPS
+    for step in range(steps):
+        t = torch.full((COUNT,), step / steps)
+        x = x + flow.predict(t + 0.5 / steps, x + 0.5 / steps * flow.predict(t, x, t, flow.like()), t, flow.like()) / steps
     return x
 
 
@@ -33,11 +33,11 @@ def measure(out: Path, name: str, settings: dict[str, str]) -> list[object]:
     def reward(x: Tensor) -> Tensor:
         return score(x)
 
-    base, began = draw(flow, 1), time.monotonic()
+    base, began = draw(flow, 1, case.steps), time.monotonic()
     result = orw.tune(flow, reward, out=out / name.replace("/", "-"), seed=int(seed), jobs=1, quiet=True, settings=settings)
     seconds = time.monotonic() - began
     flow.network.load_state_dict(result.state_dict())
-    tuned = draw(flow, 2)
+    tuned = draw(flow, 2, case.steps)
     win_rate = float((score(tuned)[:, None] > score(base)).float().mean())
     weights = ((score(base).argsort().argsort() + 0.5) / COUNT) ** (win_rate / max(1 - win_rate, 1 / COUNT) - 1)
     selected = base[torch.multinomial(weights, 8 * COUNT, replacement=True)]
