@@ -3,7 +3,8 @@
  * paper's loop on the reward log F gets there when its taus sum to N - 1. A network learns each round only in part, so
  * tau is chosen by feedback: it brings the weighted mean of log F to -1/N, and is negative beyond the target.
  * The loop favours what the network draws reliably, and so loses diversity with each refresh. Under weight.base_ess it
- * therefore refreshes only where the base model's own samples cannot be weighted to the target. */
+ * therefore begins on the base model's own samples, if they can be weighted to the target, and refreshes only at the
+ * end, to make up for what the network has failed to learn from them. */
 #include <math.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -67,9 +68,11 @@ double orw_target_base_ess(const orw_finetune_state *state) {
 }
 
 bool orw_target_needs_base(const orw_finetune_state *state) {
+    const double share = 0.75; /* of the learning rate's decay */
     if (!state->base_rewards || state->behaviour.moved) return false;
     if (is_short_of_samples(state)) return true;
-    return orw_target_base_ess(state) > 0 && recent_mean(state->metrics, "short", 0, (int)state->metrics->rows) < 0.5;
+    if (orw_target_base_ess(state) == 0 || (double)state->round + 1 >= share * orw_cosine_rounds(state)) return false;
+    return recent_mean(state->metrics, "short", 0, (int)state->metrics->rows) < 0.5;
 }
 
 orw_status orw_target_collect(orw_finetune_state *state) {

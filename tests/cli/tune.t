@@ -58,7 +58,7 @@ is "$(summary 'reward calls') $(wc -l < calls)" "at most 688 644" "the budget co
 is "$status $(grep -c '^warning: report.html' tap.err)" "0 1" "a failed report is only a warning"
 unlike "$(summary results)" report.html "and is not named among the results"
 
-folder=tune/runs/orw-alpha0.02-seed1
+folder=tune/runs/orw-alpha0.05-seed1
 extend() { "$@" run results/mine/tune.conf --out results/mine --extend --set "finetune.call_limit=$limit"; }
 limit=755
 run extend "$orw"

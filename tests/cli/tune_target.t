@@ -10,7 +10,7 @@ keys() { # keys 'KEY...' ARGUMENT...: their values in tune.conf
 }
 target='weight.best_of weight.base_ess finetune.target_distance'
 
-is "$(keys "$target finetune.patience" digits-latent brightness)" "20 0.05 0 5" "a latent flow has a target"
+is "$(keys "$target finetune.patience" digits-latent brightness)" "16 0.05 0 5" "a latent flow has a target"
 is "$(keys "$target finetune.patience" digits-latent brightness --best-of 50 --calls 9000)" "50 0.05 0 0" "--best-of moves it, and --calls are spent"
 is "$(keys "$target" digits-latent brightness --best-of 0)" "0 0.05 0" "0 lifts it, and no distance takes its place"
 is "$(keys "$target" digits-latent brightness --set run.main.method=raft)" "0 none 0.32" "another method goes without"
@@ -22,7 +22,7 @@ fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/be
 keys '' digits-latent brightness --set run.main.method=raft > log
 sed -i '/^weight.best_of/d' planned/tune.conf
 is "$(keys "$target" digits-latent brightness)" "none none 0.32" "a folder from before the target keeps its defaults"
-is "$(keys "$target" digits-latent jpeg_size)" "20 0.05 0" "but not for another reward"
+is "$(keys "$target" digits-latent jpeg_size)" "16 0.05 0" "but not for another reward"
 
 mkdir broken # the report fails, which saves its time
 ln -s /bin/false broken/perl
