@@ -37,12 +37,42 @@ static orw_status stop_if_asked(orw_finetune_state *state) {
     return asked ? orw_finetune_checkpoint(state, true) : ORW_OK;
 }
 
+static orw_status evaluate_policy(orw_finetune_state *state) {
+    char path[ORW_PATH];
+    orw_evaluation evaluation = {
+        .setup = state->setup,
+        .settings = &state->settings,
+        .policy = {state->setup->network, state->behaviour.average},
+        .clock = {(double)state->round, (double)state->optimiser->step, orw_samples_scored(state)}};
+    ORW_CALL(orw_place_path(state->setup->place, "samples/final.h5", path, sizeof path));
+    orw_status status =
+        orw_evaluation_open(&evaluation, &state->runner, state->side, state->source, state->source_data);
+    if (status == ORW_OK) status = orw_finetune_resume_samples(state, &evaluation.samples);
+    if (status == ORW_OK)
+        status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);
+    status = orw_comm_agree(state->comm, status);
+    if (status != ORW_OK) status = orw_finetune_save_on_failure(state, status); /* the round itself is done */
+    state->at_work = NULL;
+    orw_evaluation_close(&evaluation);
+    return status;
+}
+
+/* The last evaluation keeps its samples as final.h5. */
+static orw_status evaluate(orw_finetune_state *state) {
+    const bool known = state->round == 0 && state->setup->reference_row;
+    ORW_CALL(known ? orw_table_append(state->evaluation, state->setup->reference_row) : evaluate_policy(state));
+    orw_finetune_clock(state, ORW_PHASE_EVALUATE);
+    ORW_CALL(orw_work_write(&state->work));
+    orw_finetune_clock(state, ORW_PHASE_WRITE);
+    return ORW_OK;
+}
+
 /* Where the run stands, if it is time and was not done before. */
 static orw_status evaluate_in_turn(orw_finetune_state *state) {
     if (state->round % state->settings.evaluate.every != 0 && state->round != state->rounds) return ORW_OK;
     if (orw_finetune_is_evaluated(state)) return ORW_OK;
     ORW_CALL(orw_limit_charge(state, state->round > 0 ? state->settings.evaluate.count : 0));
-    ORW_CALL(orw_limit_settle(state, orw_finetune_evaluate(state)));
+    ORW_CALL(orw_limit_settle(state, evaluate(state)));
     return state->round < state->rounds ? stop_if_asked(state) : ORW_OK;
 }
 

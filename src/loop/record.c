@@ -1,4 +1,4 @@
-/* record.c - what a round leaves behind: rows of metrics and timing, samples, evaluations, policies. */
+/* record.c - what a round leaves behind: rows of metrics and timing, samples, policies. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -13,7 +13,7 @@
     _(samples_scored, "",                                                                                              \
       "samples drawn and scored so far, this round's included; each cost the provenance's scores_per_sample reward "   \
       "calls",                                                                                                         \
-      samples_scored(state) + state->distinct)                                                                         \
+      orw_samples_scored(state) + state->distinct)                                                                     \
     _(evaluations, "", "evaluations of v for drawing and weighing them, summed over samples",                          \
       (double)state->evaluations)                                                                                      \
     _(loss_evaluations, "", "evaluations of v, v_old, v_ref per sample and update, mean over the round's updates",     \
@@ -108,11 +108,6 @@ static int64_t weigh_evaluations(const orw_finetune_state *state) {
     return 2 * (int64_t)(guided ? 2 : 1) * setup->method->ratio_points * state->batch->plan.batch;
 }
 
-/* So far; the batch may have had another size before (--allow-change). */
-static double samples_scored(const orw_finetune_state *state) {
-    return state->metrics->rows ? orw_table_get(state->metrics, -1, "samples_scored") : 0;
-}
-
 static orw_status append_metrics(orw_finetune_state *state) {
     const orw_batch *batch = state->batch;
     orw_summary reward;
@@ -173,31 +168,8 @@ orw_status orw_finetune_record(orw_finetune_state *state) {
     return ORW_OK;
 }
 
-static orw_status evaluate_policy(orw_finetune_state *state) {
-    char path[ORW_PATH];
-    orw_evaluation evaluation = {
-        .setup = state->setup,
-        .settings = &state->settings,
-        .policy = {state->setup->network, state->behaviour.average},
-        .clock = {(double)state->round, (double)state->optimiser->step, samples_scored(state)}};
-    ORW_CALL(orw_place_path(state->setup->place, "samples/final.h5", path, sizeof path));
-    orw_status status =
-        orw_evaluation_open(&evaluation, &state->runner, state->side, state->source, state->source_data);
-    if (status == ORW_OK) status = orw_finetune_resume_samples(state, &evaluation.samples);
-    if (status == ORW_OK)
-        status = orw_evaluation_run(&evaluation, state->evaluation, state->round == state->rounds ? path : NULL);
-    status = orw_comm_agree(state->comm, status);
-    if (status != ORW_OK) status = orw_finetune_save_on_failure(state, status); /* the round itself is done */
-    state->at_work = NULL;
-    orw_evaluation_close(&evaluation);
-    return status;
-}
-
-orw_status orw_finetune_evaluate(orw_finetune_state *state) {
-    const bool known = state->round == 0 && state->setup->reference_row;
-    ORW_CALL(known ? orw_table_append(state->evaluation, state->setup->reference_row) : evaluate_policy(state));
-    orw_finetune_clock(state, ORW_PHASE_EVALUATE);
-    ORW_CALL(orw_work_write(&state->work));
-    orw_finetune_clock(state, ORW_PHASE_WRITE);
-    return ORW_OK;
+void orw_finetune_clock(orw_finetune_state *state, int phase) {
+    const double now = orw_seconds();
+    state->phase[phase] += now - state->phase_started;
+    state->phase_started = now;
 }

@@ -85,9 +85,3 @@ void orw_finetune_close(orw_finetune_state *state) {
     free(state->scaled);
     free(state->out);
 }
-
-void orw_finetune_clock(orw_finetune_state *state, int phase) {
-    const double now = orw_seconds();
-    state->phase[phase] += now - state->phase_started;
-    state->phase_started = now;
-}

@@ -88,6 +88,11 @@ static inline bool orw_finetune_is_evaluated(const orw_finetune_state *state) {
     return orw_table_get(state->evaluation, -1, "round") == (double)state->round;
 }
 
+/* So far; the batch may have had another size before (--allow-change). */
+static inline double orw_samples_scored(const orw_finetune_state *state) {
+    return state->metrics->rows ? orw_table_get(state->metrics, -1, "samples_scored") : 0;
+}
+
 static inline int orw_cosine_rounds(const orw_finetune_state *state) {
     const int most = state->settings.decay_rounds;
     return most > 0 && most < state->rounds ? most : state->rounds;

@@ -13,7 +13,6 @@ orw_status orw_finetune_weigh(orw_finetune_state *state);   /* w = F(r) over the
 orw_status orw_finetune_update(orw_finetune_state *state);  /* one gradient step at fresh t and x0 */
 orw_status orw_finetune_refresh(orw_finetune_state *state); /* v_old <- v, or its average, when it is due */
 orw_status orw_finetune_record(orw_finetune_state *state);  /* a row of metrics and timing; samples and policy if due */
-orw_status orw_finetune_evaluate(orw_finetune_state *state);    /* the last evaluation keeps its samples as final.h5 */
 orw_status orw_finetune_open_tables(orw_finetune_state *state); /* not collective */
 
 /* ---- adapt.c: tau and alpha of each round, where a target asks for it ---- */

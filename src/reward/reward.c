@@ -1,11 +1,8 @@
-/* reward.c - the register of rewards, and one of them at work. */
+/* reward.c - the register of rewards, and the life of one. */
 #include "reward.h"
 
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
-
-#include "base/local.h"
 
 #define ENTRY(name) &orw_reward_##name,
 static const orw_reward *const kinds[] = {ORW_REWARDS(ENTRY)};
@@ -48,23 +45,6 @@ static orw_status the_model(void *context, const char *role, const orw_model **m
 orw_status orw_reward_open_model(const char *name, const orw_model *model, orw_reward **reward) {
     const orw_reward_host host = {.model = the_model, .context = (void *)(uintptr_t)model}; /* handed back as it is */
     return orw_reward_open(name, "", &host, reward);
-}
-
-static orw_status score_in_floats(const orw_reward *reward, orw_tape *tape, const orw_scored *samples, double *values) {
-    ORW_LOCAL(orw_free) float *floats = calloc((size_t)samples->count + 1, sizeof *floats);
-    if (!floats) return orw_error(ORW_ERR_SYSTEM, "no memory to score %d samples", samples->count);
-    for (int i = 0; i < samples->count; i++) floats[i] = NAN;
-    ORW_CALL(reward->score(reward, tape, samples, floats));
-    for (int i = 0; i < samples->count; i++) values[i] = floats[i];
-    return ORW_OK;
-}
-
-orw_status orw_reward_score(const orw_reward *reward, orw_tape *tape, const orw_scored *samples, double *values) {
-    for (int i = 0; i < samples->count; i++) values[i] = NAN;
-    orw_status status = (reward->score_double ? reward->score_double : score_in_floats)(reward, tape, samples, values);
-    if (status != ORW_OK && !*orw_error_text())
-        status = orw_error(status, "reward %s failed without a word", reward->name);
-    return status;
 }
 
 void orw_reward_destroy(orw_reward **reward) {

@@ -8,10 +8,6 @@
 
 enum { MOST_TRIED = 64 };
 
-const orw_budget *orw_scores_budget(const orw_scores *scores) {
-    return scores && scores->budget.size ? &scores->budget : NULL;
-}
-
 static bool is_listed(const orw_score_list *list, const float *design, size_t size) {
     for (size_t i = 0; i < (size_t)list->count; i++)
         if (memcmp(list->samples + i * size, design, size * sizeof *design) == 0) return true;
@@ -71,15 +67,6 @@ orw_status orw_scores_open_budget(orw_scores *self, orw_images *data, int trial_
     ORW_CALL(choose_trial(&self->budget, train, count));
     self->host->trial = (orw_trial){self->budget.tried.samples, count < trial_calls ? count : trial_calls, true};
     return orw_cache_open(self);
-}
-
-orw_status orw_scores_get_trial(orw_scores *self, const orw_reward *reward, const char *argument,
-                                const orw_scored *samples, double *values) {
-    if (!orw_scores_budget(self)) return orw_reward_score(reward, NULL, samples, values);
-    orw_reward adopted = *reward;
-    orw_score_list *tried = &self->budget.tried;
-    if (tried->count < samples->first + samples->count) tried->count = (int)samples->first + samples->count;
-    return orw_cache_score(self, orw_scores_adopt(self, argument, &adopted), reward, NULL, samples, values);
 }
 
 /* The table's scores enter the cache, and become rewards. */

@@ -215,3 +215,12 @@ orw_status orw_scores_put(const orw_rewards *rewards, int parts, const float *de
     }
     return ORW_OK;
 }
+
+orw_status orw_scores_get_trial(orw_scores *self, const orw_reward *reward, const char *argument,
+                                const orw_scored *samples, double *values) {
+    if (!orw_scores_budget(self)) return orw_reward_score(reward, NULL, samples, values);
+    orw_reward adopted = *reward;
+    orw_score_list *tried = &self->budget.tried;
+    if (tried->count < samples->first + samples->count) tried->count = (int)samples->first + samples->count;
+    return orw_cache_score(self, orw_scores_adopt(self, argument, &adopted), reward, NULL, samples, values);
+}

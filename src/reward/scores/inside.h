@@ -57,6 +57,11 @@ enum { SPELT_KEYS = sizeof spelt_keys / sizeof *spelt_keys };
 #define FIELD(field, kind, argument) ORW_FORMAT("%s %s:%s", field, kind, argument)
 #define SPELLING(config, key)        ORW_FORMAT("%s=%s", key, orw_config_raw(config, key))
 
+struct orw_parts {
+    orw_dictionary *version;
+    orw_dictionary *files; /* that are parts already, as orw_imports_add has them */
+};
+
 static inline const char *orw_scores_columns(const orw_scores *self) {
     return self->host->columns ? self->host->columns->text : NULL;
 }
