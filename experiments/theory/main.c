@@ -1,7 +1,7 @@
 /* theory - the paper's theorems where they have closed forms: small fields trained by the same loop as the images are,
  * held against what perfect learning would give. Read main, run_all, then points.c, gaussians.c, minimiser.c,
- * mixture.c, coupling.c and tilts.c, one file per test. README.md beside this file says what is expected and what was
- * found. */
+ * mixture.c, coupling.c, tilts.c and epochs.c, one file per test. README.md beside this file says what is expected and
+ * what was found. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -90,11 +90,11 @@ static void close_theory(theory *self) {
 }
 
 static orw_status run_tests(theory *self) {
-    bool wanted[8] = {false}; /* by the test's number */
+    bool wanted[10] = {false}; /* by the test's number */
     char word[16];
     for (int i = 0; i < orw_config_words(self->config, "theory.tests", i, word, sizeof word); i++) {
-        if (!orw_is_choice("T1|T2|T3|T4|T5|T6|T7", word))
-            return orw_error(ORW_ERR_INPUT, "theory.tests: found '%s', expected T1 to T7", word);
+        if (!orw_is_choice("T1|T2|T3|T4|T5|T6|T7|T8|T9", word))
+            return orw_error(ORW_ERR_INPUT, "theory.tests: found '%s', expected T1 to T9", word);
         wanted[word[1] - '0'] = true;
     }
     if (wanted[1]) ORW_CALL(test_points(self));
@@ -103,6 +103,7 @@ static orw_status run_tests(theory *self) {
     if (wanted[4] || wanted[5]) ORW_CALL(test_mixture(self, wanted[4], wanted[5]));
     if (wanted[4]) ORW_CALL(test_shift(self));
     if (wanted[6]) ORW_CALL(test_coupling(self));
+    if (wanted[8] || wanted[9]) ORW_CALL(test_epochs(self, wanted[8], wanted[9]));
     return wanted[7] ? test_tilts(self) : ORW_OK;
 }
 
@@ -120,6 +121,6 @@ static orw_status run_all(orw_program *program) {
 }
 
 int main(int argc, char **argv) {
-    return orw_program_main(argc, argv, "theory", "the paper's theorems against closed forms: claim C11",
-                            theory_option_tables, stages, run_all);
+    return orw_program_main(argc, argv, "theory", "the paper's theorems against closed forms", theory_option_tables,
+                            stages, run_all);
 }

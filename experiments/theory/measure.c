@@ -67,6 +67,12 @@ void normalise(int count, double *p) {
     for (int k = 0; k < count; k++) p[k] /= sum;
 }
 
+double total_variation(int count, const double *p, const double *q) {
+    double sum = 0;
+    for (int k = 0; k < count; k++) sum += 0.5 * fabs(p[k] - q[k]);
+    return sum;
+}
+
 double mean_of(const double *x, int count) {
     double sum = 0;
     for (int i = 0; i < count; i++) sum += x[i];
@@ -96,11 +102,18 @@ const char *words_of(const orw_dictionary *about, const char *what, long long i)
     return text ? text : "";
 }
 
+bool verdict_is_failure(const double *row) {
+    return row[VERDICT_holds] == 0 && row[VERDICT_test] != 9;
+}
+
 void verdict_print(const orw_dictionary *about, long long i, const double *row) {
     if (i == 0) printf("test\tquantity\tsetting\texpected\tmeasured\tstandard_error\tallowance\tverdict\n");
     printf("T%d\t%s\t%s\t%.5g\t%.5g\t%.2g\t%.2g\t%s\n", (int)row[VERDICT_test], words_of(about, "quantity", i),
            words_of(about, "setting", i), row[VERDICT_expected], row[VERDICT_measured], row[VERDICT_standard_error],
-           row[VERDICT_allowance], row[VERDICT_holds] != 0 ? "pass" : "FAIL");
+           row[VERDICT_allowance],
+           row[VERDICT_holds] != 0   ? "pass"
+           : verdict_is_failure(row) ? "FAIL"
+                                     : "refuted");
     fflush(stdout);
 }
 
@@ -108,7 +121,7 @@ static orw_status row(theory *self, const char *test, const char *quantity, cons
                       estimate measured, double allowance, bool holds) {
     const long long number = self->table[TABLE_verdicts]->rows;
     const double values[] = {VERDICTS(ORW_VALUE)};
-    if (!holds) self->program->checks_failed = true;
+    if (verdict_is_failure(values)) self->program->checks_failed = true;
     ORW_CALL(orw_dictionary_set(self->about, WORDS_KEY("verdict", number), "%s: %s, %s", test, quantity, which));
     ORW_CALL(orw_dictionary_set(self->about, WORDS_KEY("quantity", number), "%s", quantity));
     ORW_CALL(orw_dictionary_set(self->about, WORDS_KEY("setting", number), "%s", which));

@@ -2,8 +2,8 @@
 #include "theory.h"
 
 const orw_option theory_options[] = {
-    {"theory.tests", ORW_WORDS, "", "T1,T2,T3,T4,T5,T6,T7", 0, 0, NULL, "tests to run; T4 and T5 share their runs",
-     ORW_INCIDENTAL},
+    {"theory.tests", ORW_WORDS, "", "T1,T2,T3,T4,T5,T6,T7,T8,T9", 0, 0, NULL,
+     "tests to run; T4 and T5 share their runs, as do T8 and T9", ORW_INCIDENTAL},
     {"theory.seeds", ORW_INTS, "", "1,2,3", 0, 2147483647, NULL,
      "seeds of the runs; standard errors are taken over them", ORW_INCIDENTAL},
     {"theory.hidden", ORW_INTS, "", "64,64", 1, 4096, NULL, "hidden layers of the fields", ORW_STAGE_BASE},
@@ -24,13 +24,13 @@ const orw_option theory_options[] = {
     {"theory.c", ORW_REAL, "", "1", 0, 100, NULL, "T2: quadratic reward -c x^2 / 2", "results"},
     {"theory.tau", ORW_REAL, "1/reward", "0.5", 0, 100, NULL, "T2: inverse temperature", "results"},
     {"points.at", ORW_REALS, "", "-0.9,-0.9, 0.9,-0.9, 0.9,0.9, -0.9,0.9", -10, 10, NULL,
-     "T1, T3: x and y of the support", "results"},
-    {"points.shares", ORW_REALS, "", "0.4,0.3,0.2,0.1", 0, 1e6, NULL, "T1, T3: pre-trained probabilities, any sum",
-     "results"},
-    {"points.rewards", ORW_REALS, "", "0,0.4,0.7,1", -100, 100, NULL, "T1, T3: rewards", "results"},
+     "T1, T3, T8, T9: x and y of the support", "results"},
+    {"points.shares", ORW_REALS, "", "0.4,0.3,0.2,0.1", 0, 1e6, NULL,
+     "T1, T3, T8, T9: pre-trained probabilities, any sum", "results"},
+    {"points.rewards", ORW_REALS, "", "0,0.4,0.7,1", -100, 100, NULL, "T1, T3, T8, T9: rewards", "results"},
     {"points.tau", ORW_REAL, "1/reward", "0.5", 0, 100, NULL, "T1: inverse temperature", "results"},
-    {"points.rounds", ORW_INT, "rounds", "8", 1, ROUNDS_MOST, NULL, "T1: refreshes; measured after 1, 2, 4, 8, ..",
-     "results"},
+    {"points.rounds", ORW_INT, "rounds", "8", 1, ROUNDS_MOST, NULL,
+     "T1, T8, T9: refreshes; T1 measures after 1, 2, 4, 8, ..", "results"},
     {"points.limit_tau", ORW_REAL, "1/reward", "6", 0, 100, NULL,
      "T1: inverse temperature in the tests of the limit, with a unique and a tied maximum", "results"},
     {"points.limit_rounds", ORW_INT, "rounds", "4", 1, ROUNDS_MOST, NULL, "T1: refreshes in the tests of the limit",
@@ -60,6 +60,9 @@ const orw_option theory_options[] = {
      "results"},
     {"tilts.draws", ORW_INT, "draws", "60", 1, 1e6, NULL,
      "T7: rounds of the loop, v_old refreshed at each, theory.updates_per_draw updates each", "results"},
+    {"epochs.alphas", ORW_REALS, "", "0.3,1,3,10", 1e-6, 1e9, NULL, "T8, T9: values of alpha", "results"},
+    {"epochs.tau", ORW_REAL, "1/reward", "2", 0, 100, NULL, "T8, T9: inverse temperature of the raw weights",
+     "results"},
     {.key = NULL}};
 
 const orw_option *const theory_option_tables[] = {orw_train_options,

@@ -46,12 +46,6 @@ static void limit(const points_test *test, int which, double *p) {
     normalise(test->q->components, p);
 }
 
-static double total_variation(const points_test *test, const double *p, const double *q) {
-    double sum = 0;
-    for (int k = 0; k < test->q->components; k++) sum += 0.5 * fabs(p[k] - q[k]);
-    return sum;
-}
-
 /* What total variation between p and the shares of theory.samples exact samples of p is expected to be. */
 static double sampling_variation(const points_test *test, const double *p) {
     double sum = 0;
@@ -94,7 +88,7 @@ static orw_status measure_seeds(points_test *test, int which, int round, const d
     for (int s = 0; s < n; s++) {
         ORW_CALL(theory_sample(self, &test->plan[which], self->seeds[s], round, self->samples));
         theory_shares(self, p[s]);
-        variation[s] = total_variation(test, p[s], target ? target : expected);
+        variation[s] = total_variation(test->q->components, p[s], target ? target : expected);
     }
     for (int k = 0; k < test->q->components; k++) {
         double share[SEEDS_MOST];
@@ -116,8 +110,8 @@ static double allowance(const points_test *test, const double *p, int round) {
         double moved[POINTS_MOST];
         for (int k = 0; k < test->q->components; k++) moved[k] = p[k] * share[k] / test->q->share[k];
         normalise(test->q->components, moved);
-        plain[s] = total_variation(test, share, test->q->share);
-        carried[s] = total_variation(test, moved, p);
+        plain[s] = total_variation(test->q->components, share, test->q->share);
+        carried[s] = total_variation(test->q->components, moved, p);
     }
     return fmax(rms_of(plain, test->self->seed_count), rms_of(carried, test->self->seed_count));
 }
@@ -143,7 +137,7 @@ static orw_status judge_limit(points_test *test, int which, const char *name) {
     closed_form(test, which, rounds, expected);
     limit(test, which, end);
     for (int round = 1; round <= rounds; round++) ORW_CALL(measure_seeds(test, which, round, end, variation));
-    double left = total_variation(test, expected, end) + sampling_variation(test, end);
+    double left = total_variation(test->q->components, expected, end) + sampling_variation(test, end);
     return verdict_equal(self, "T1", "total variation to the limit", name, left, over_seeds(self, variation),
                          allowance(test, expected, rounds));
 }

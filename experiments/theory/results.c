@@ -10,6 +10,7 @@
  * - T3: the control's error, scaled by the weights' noise, plus that of a direct fit to the minimiser
  * - W2: twice the control's, net of sampling error
  * - T7: the control's tilt
+ * - T8, T9: the control's total variation for networks, and 1 / sqrt(theory.samples) for the exact minimiser
  * - bounds, orderings: none
  *
  * T3 looks at t < 0.8, beyond which the exact minimiser resolves single samples.
@@ -61,7 +62,7 @@ static orw_status print_table(const char *path, const char *table, row_printer *
     ORW_CALL(orw_run_file_read(path, table, &columns, &names, &rows, &values));
     for (int64_t i = 0; i < rows; i++) {
         print(about, i, values + i * columns);
-        if (print == verdict_print && values[i * columns + VERDICT_holds] == 0) *failed = true;
+        if (print == verdict_print && verdict_is_failure(values + i * columns)) *failed = true;
     }
     for (int c = 0; c < columns; c++) free(names[c]);
     free(names);

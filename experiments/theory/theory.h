@@ -13,7 +13,8 @@ enum {
 };
 
 /* The tables of results/run.h5; NAME_columns stands in the file that fills it. */
-#define TABLES(_)           _(verdicts) _(points) _(gaussians) _(minimiser) _(bound) _(trade) _(coupling) _(tilts) _(frontier)
+#define TABLES(_)                                                                                                      \
+    _(verdicts) _(points) _(gaussians) _(minimiser) _(bound) _(trade) _(coupling) _(tilts) _(frontier) _(epochs)
 #define TABLE_INDEX(name)   TABLE_##name,
 #define TABLE_COLUMNS(name) extern const orw_column name##_columns[];
 enum { TABLES(TABLE_INDEX) TABLE_COUNT };
@@ -113,6 +114,7 @@ moments theory_moments(const theory *self, const double *direction);
 orw_status theory_velocity(theory *self, const orw_model *field, float t, int count, const float *x, float *v);
 
 void normalise(int count, double *p); /* to a sum of 1 */
+double total_variation(int count, const double *p, const double *q);
 /* Mean over seeds and its standard error (0 seeds: NaN; 1 seed: error NaN). */
 double mean_of(const double *x, int count);
 double standard_error(const double *x, int count);
@@ -135,7 +137,7 @@ orw_status verdict_surely_below(theory *self, const char *test, const char *quan
 /* The table of verdicts: names as ORW_COLUMN takes them, values where measure.c has them. */
 #define VERDICTS(_)                                                                                                    \
     _(row, "", "number of the verdict; its words are in the provenance, verdict.ROW", (double)number)                  \
-    _(test, "", "1 .. 7: T1 .. T7", test[1] - '0')                                                                     \
+    _(test, "", "1 .. 9: T1 .. T9", test[1] - '0')                                                                     \
     _(expected, "", "the closed form's value; a bound where the words say so", expected)                               \
     _(measured, "", "mean over seeds", measured.mean)                                                                  \
     _(standard_error, "", "of the mean over seeds", measured.error)                                                    \
@@ -144,6 +146,8 @@ orw_status verdict_surely_below(theory *self, const char *test, const char *quan
     _(seeds, "", "that the mean is over", self->seed_count)
 #define VERDICT_INDEX(name, unit, help, value) VERDICT_##name,
 enum { VERDICTS(VERDICT_INDEX) };
+/* Does a row show that something is wrong here? Not one of T9, where a miss is a finding about the paper. */
+bool verdict_is_failure(const double *row);
 /* Print row i of the table verdicts or tilts, with the words that `about` has for it; before the first, a heading. */
 typedef void row_printer(const orw_dictionary *about, long long i, const double *row);
 row_printer verdict_print, tilts_print;
@@ -165,13 +169,27 @@ orw_status results_write(theory *self);
 extern const orw_option theory_options[];
 #define RESULTS_STAGES "results|" ORW_STAGE_BASE "|" ORW_STAGES_OF_RUN
 extern const orw_option *const theory_option_tables[];
-orw_status test_points(theory *self);                          /* T1 */
-orw_status test_gaussians(theory *self);                       /* T2 */
-orw_status test_minimiser(theory *self);                       /* T3 */
-orw_status test_mixture(theory *self, bool bound, bool trade); /* T4, T5 */
-orw_status test_shift(theory *self);                           /* T4, where the bound is tight */
-orw_status test_coupling(theory *self);                        /* T6 */
-orw_status test_tilts(theory *self);                           /* T7 */
+orw_status test_points(theory *self);                                /* T1 */
+orw_status test_gaussians(theory *self);                             /* T2 */
+orw_status test_minimiser(theory *self);                             /* T3 */
+orw_status test_mixture(theory *self, bool bound, bool trade);       /* T4, T5 */
+orw_status test_shift(theory *self);                                 /* T4, where the bound is tight */
+orw_status test_coupling(theory *self);                              /* T6 */
+orw_status test_tilts(theory *self);                                 /* T7 */
+orw_status test_epochs(theory *self, bool minimiser, bool theorems); /* T8, T9 */
+
+/* exact.c: an epoch on a finite support that learns the loss's minimiser, from samples with the shares `drawn`. */
+typedef struct exact_epoch {
+    const mixture *base;
+    const double *drawn, *weight; /* of each point */
+    double alpha;
+} exact_epoch;
+/* Point i of `count` that cover the standard normal distribution of the plane evenly, on a sunflower's spiral. */
+void lattice_noise(int i, int count, double *x);
+/* The minimiser and the base's field at x[PLANE], for t < 1. */
+void exact_velocity(const exact_epoch *epoch, double t, const double *x, double *v, double *v_ref);
+/* The shares p[] of the points at which its flow ends, from theory.samples points of that lattice. */
+void exact_shares(const theory *self, const exact_epoch *epoch, double *p);
 
 /* transport.c: the two sides of T4 between a field and a reference, for samples from the same noise. */
 typedef struct transport {

@@ -31,7 +31,7 @@ allowed=' checkpoint.updates checkpoint.rounds checkpoint.seconds checkpoint.kee
     checkpoint.seconds data.encoding
     finetune.call_limit finetune.patience reward.timeout sd3.recompute pretrain.start pretrain.teacher pretrain.guide '
 parents=' autoencoder base.prompts base.pace model pretrain classifier_a classifier_b class_encoder detector judge dual_encoder preference data sprites prompts lora
-    theory points minimiser mixture coupling tilts scenes.seed scenes.count scenes.objects scenes.cubes scenes.noise
+    theory points minimiser mixture coupling tilts epochs scenes.seed scenes.count scenes.objects scenes.cubes scenes.noise
     scenes.held_out scenes.held_out_seed sd3 '
 for main in "$ORW_ROOT"/experiments/*/main.c; do
     name=$(basename "$(dirname "$main")")

@@ -7,7 +7,7 @@ config=$ORW_ROOT/experiments/theory/smoke.conf
 short="--set theory.tests=T2 --set pretrain.updates=200 --set pretrain.batch=128 --set theory.batch=128 --set theory.samples=2048 --set theory.draws=12 --set theory.rounds=1"
 
 fails "theory.seeds.*1 seeds" "one seed" "$program" "$config" --set theory.seeds=1
-fails "theory.tests.*T9" "a test that does not exist" "$program" "$config" --set theory.tests=T1,T9
+fails "theory.tests.*T0" "a test that does not exist" "$program" "$config" --set theory.tests=T1,T0
 fails "points.at.*7 numbers" "coordinates that are no pairs" "$program" "$config" --set points.at=1,2,3,4,5,6,7
 fails "points.rewards.*1,2" "too few rewards" "$program" "$config" --set points.rewards=1,2
 fails "tilts.rewards.*1,2" "too few rewards for the methods" "$program" "$config" --set theory.tests=T7 --set tilts.rewards=1,2
@@ -89,7 +89,7 @@ if command -v "${CC:-cc}" > /dev/null && ! grep -q fsanitize "$BUILD/flags"; the
         is "$? $(ls one/theory/results)" "2 " "operation $((total * share / 100)) of $total fails: no results"
     done
 else
-    for i in 1 2 3 4; do skip "no C compiler, or a sanitizer, whose library must be loaded before any other"; done
+    for _ in 1 2 3 4; do skip "no C compiler, or a sanitizer, whose library must be loaded before any other"; done
 fi
 
 # An interrupted run goes on from its base only: other settings do not move that.
@@ -115,13 +115,21 @@ tiny="--set theory.hidden=32,32 --set pretrain.updates=200 --set pretrain.batch=
 # shellcheck disable=SC2086
 "$program" "$config" $tiny --out all > all.tsv 2> all.err
 is $? "$(grep -c FAIL all.tsv | sed 's/[1-9][0-9]*/1/')" "the exit status says whether a row fails"
-is "$(awk -F '\t' 'NR > 1 && NF == 8 { n[$1]++ } END { print n["T1"], n["T2"], n["T3"], n["T4"], n["T5"], n["T6"], n["T7"] }' all.tsv)" \
-    "3 4 8 6 4 3 2" "rows of every test"
+is "$(awk -F '\t' 'NR > 1 && NF == 8 { n[$1]++ } END { print n["T1"], n["T2"], n["T3"], n["T4"], n["T5"], n["T6"], n["T7"], n["T8"], n["T9"] }' all.tsv)" \
+    "3 4 8 6 4 3 2 2 4" "rows of every test"
 exists all/theory/runs/orw-minimiser-alpha1.0000001-seed1/policy.h5 "two alphas that differ late have runs of their own"
 is "$(awk -F '\t' '/closed form\t/ && $1 == "T4" { print $8 }' all.tsv | sort | uniq -c | tr -s ' ')" " 3 pass" \
     "T4: W2, integral and bound of a shifted linear field are what the formulas say"
 awk -F '\t' '$2 == "W2^2, below the measured bound" { found = $8 == "pass" && 100 * $5 > $4 } END { exit !found }' all.tsv
 report $? "that bound is tight: a W2 ten times too large would break it"
+# With q = 0.4, 0.3, 0.2, 0.1 and w = exp(0, 0.8, 1.4, 2), the total variation between w q and (w + 3) q is 0.156.
+is "$(awk -F '\t' '$2 ~ /^exact/ { printf "%s %s ", $8, ($5 - 0.156) ^ 2 < 1e-4 }' all.tsv)" "pass 0 refuted 1 refuted 1 " \
+    "T8, T9: the exact first epoch is (w + alpha) q, and not the w q of Theorems 4 and 5"
+cp -R all refuted
+# shellcheck disable=SC2086
+run "$program" "$config" $tiny --set theory.tests=T9 --out refuted
+like "$status $out" "^T9.*refuted$" "a theorem that is refuted is printed"
+is "$status" 0 "and is no failure of the program"
 is "$(awk -F '\t' '$1 == "T6" { print $8 }' all.tsv | uniq)" pass "T6: optimal coupling makes straighter paths"
 is "$(awk -F '\t' '$1 == "T7" && NF == 9 { print $2 ", " $3 }' all.tsv)" "control alpha 0, points
 control alpha 0, gaussian
@@ -154,7 +162,7 @@ done
 is "$("$BUILD/bin/orw" export wild1/theory/results/run.h5 tilts | awk -F '\t' '!/^#/ { n += $13 } END { print n }')" "$(grep -c 'lost: ' wild1.err)" "and counted in the table"
 cmp wild1.tsv wild2.tsv
 report $? "the same rows on two ranks"
-for table in points gaussians minimiser bound trade coupling tilts frontier; do
+for table in points gaussians minimiser bound trade coupling tilts frontier epochs; do
     like "$("$BUILD/bin/orw" export all/theory/results/run.h5 $table | grep -v '^#')" "[0-9]" "the figure's table $table has rows"
 done
 
