@@ -151,7 +151,7 @@ static orw_status open_models(experiment *self) {
                         .text = self->prompts.tokens};
     orw_type_find(orw_config_text(config, "sd3.storage"), &how.type);
     ORW_CALL(orw_model_load_adapted(self->program->comm, path, &how, &made->network, &made->values, made->digest));
-    orw_network_round(made->network, orw_model_precision(config));
+    orw_network_round(made->network, orw_precision_of(config));
     ORW_CALL(of_prompts(self, orw_network_give_prompts(made->network, &self->prompts)));
     return open_decoder(self);
 }

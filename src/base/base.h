@@ -243,6 +243,8 @@ typedef enum orw_isa { ORW_ISA_PORTABLE, ORW_ISA_AVX2, ORW_ISA_AVX512, ORW_ISA_A
 /* The kernels in use: the best the CPU offers, or what ORW_KERNEL=portable|avx2|avx512|amx asks for. */
 orw_isa orw_cpu_isa(void);
 const char *orw_cpu_isa_name(orw_isa isa);
+/* What the precision "auto" means: "int16" where those kernels multiply integers faster, otherwise "f32". */
+const char *orw_cpu_precision(void);
 /* Adds host, CPU model, isa, compiler, build flags, commit, the digest of the library's sources, library versions. */
 orw_status orw_describe_build(orw_dictionary *provenance);
 /* The digest of the sources that a program of the suite was linked from, "target_image"; of the library's alone where

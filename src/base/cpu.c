@@ -76,6 +76,16 @@ orw_isa orw_cpu_isa(void) {
     return (orw_isa)chosen;
 }
 
+/* Without VNNI it takes two instructions, for which only AMD's cores since Zen 3 have ports to spare. */
+const char *orw_cpu_precision(void) {
+#ifdef __x86_64__
+    const bool spare = __builtin_cpu_is("amd") && !__builtin_cpu_is("amdfam15h") && !__builtin_cpu_is("amdfam17h");
+    if (orw_cpu_isa() >= ORW_ISA_AVX512 ? __builtin_cpu_supports("avx512vnni") : orw_cpu_isa() == ORW_ISA_AVX2 && spare)
+        return "int16";
+#endif
+    return "f32";
+}
+
 static bool one_of(const char *name, const char *const *list) {
     for (; *list; list++) {
         if (strcasecmp(name, *list) == 0) return true;

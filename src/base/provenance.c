@@ -117,6 +117,7 @@ orw_status orw_describe_build(orw_dictionary *provenance) {
     ORW_CALL(orw_dictionary_set(provenance, "host", "%s", host));
     ORW_CALL(orw_dictionary_set(provenance, "cpu", "%s", cpu));
     ORW_CALL(orw_dictionary_set(provenance, "isa", "%s", orw_cpu_isa_name(orw_cpu_isa())));
+    ORW_CALL(orw_dictionary_set(provenance, "auto precision", "%s", orw_cpu_precision()));
     ORW_CALL(orw_dictionary_set(provenance, "version", "%s", orw_version()));
     ORW_CALL(orw_dictionary_set(provenance, "commit", "%s", ORW_COMMIT));
     ORW_CALL(orw_dictionary_set(provenance, "sources", "%s", orw_sources("")));

@@ -19,7 +19,7 @@ static const char usage[] =
     "                                  [--label L | --prompt TEXT] [--guidance G] [--shift S] [--clip X]\n"
     "                                  [--prompts PROMPTS.h5] [--decoder DECODER.h5] [--base BASE.h5] [--flow "
     "FILE.py]\n"
-    "                                  [--precision f32|bf16] [--text DIR] [--no-t5] [--t5-tokens N] "
+    "                                  [--precision P] [--text DIR] [--no-t5] [--t5-tokens N] "
     "[--decimal-comma]\n"
     "Draws from a saved flow model. OUT is NAME.h5, a samples file, of which `orw grid` makes a sheet; NAME.npy, "
     "uint8\n"
@@ -46,7 +46,7 @@ static const char usage[] =
     "  --prompts FILE  of orw import-prompts, for a Stable Diffusion 3: --label L is its prompt number L, from 0,\n"
     "                  --prompt one of its texts\n" ORW_CLI_WORDS_USAGE
     "  --decoder FILE  latents become images: the decoder that orw import found beside the model\n"
-    "  --precision P   bf16: operands of its products are rounded to bfloat16 (default f32)\n"
+    "  --precision P   of its products' operands: auto, f32, int16 or bf16 (default f32)\n"
     "  --base FILE     the model that a file of adapters belongs to, where it is no longer where that file says\n"
     "  --flow FILE.py  the PyTorch model, or pipeline's folder, that a policy has the tuned weights of; it may also\n"
     "                  stand for MODEL.h5\n"
@@ -164,8 +164,7 @@ static orw_status open_models(const request *asked, models *m) {
     if (asked->flow && (!orw_network_is_torch(m->flow.network) || !orw_is_torch_source(asked->flow)))
         return orw_error(ORW_ERR_INPUT, "--flow: found %s beside a %s, expected FILE.py beside a policy of PyTorch",
                          asked->flow, orw_network_kind(m->flow.network));
-    if (!orw_type_find(asked->precision, &precision))
-        return orw_error(ORW_ERR_INPUT, "--precision: '%s', expected f32 or bf16", asked->precision);
+    ORW_CALL(orw_blame("--precision", orw_precision_find(asked->precision, &precision)));
     orw_network_round(m->flow.network, precision);
     if (!orw_network_flows(m->flow.network))
         return orw_error(ORW_ERR_INPUT, "%s: holds a %s, expected a flow model", asked->model,

@@ -77,11 +77,13 @@ static bool is_placed(const resident *r) {
 
 /* The tower that is in memory, else a new one that has its plan and size. A communicator finds only its own, so that
  * its ranks decide alike. *file is opened when it is first needed. */
-static orw_status find(const orw_comm *comm, const char *folder, bool reads, orw_safetensors **file, resident **found) {
+static orw_status find(const orw_comm *comm, const char *folder, bool reads, orw_type precision, orw_safetensors **file,
+                       resident **found) {
     char *real = realpath(folder, NULL);
     if (!real) return orw_error(ORW_ERR_INPUT, "%s: cannot be opened: %s", folder, strerror(errno));
     resident *r = residents;
-    while (r && (strcmp(r->folder, real) != 0 || r->tower.plan.reads != reads || (comm && r->comm != comm)))
+    while (r && (strcmp(r->folder, real) != 0 || r->tower.plan.reads != reads || r->tower.precision != precision ||
+                 (comm && r->comm != comm)))
         r = r->next;
     if (!r && (r = calloc(1, sizeof *r)))
         r->folder = real;
@@ -91,6 +93,7 @@ static orw_status find(const orw_comm *comm, const char *folder, bool reads, orw
     r->users++;
     *found = r;
     if (is_placed(r)) return ORW_OK;
+    r->tower.precision = precision;
     ORW_CALL(orw_tower_plan_read(folder, reads, &r->tower.plan));
     if (!*file) ORW_CALL(orw_pretrained_open(folder, file));
     ORW_CALL(orw_tower_locate(*file, &r->tower.plan));
@@ -131,7 +134,8 @@ static orw_status prepare(const orw_comm *comm, const char *folder, unsigned tow
     ORW_CALL(orw_model_folder(folder, self->folder));
     for (int i = 0; i < TOWERS; i++) {
         if (!wanted[i]) continue;
-        ORW_CALL(find(comm, self->folder, i == TEXTS, file, &self->resident[i]));
+        const orw_type precision = i == IMAGES && towers & ORW_ENCODER_INT16 ? ORW_INT16 : ORW_F32;
+        ORW_CALL(find(comm, self->folder, i == TEXTS, precision, file, &self->resident[i]));
         if (!is_placed(self->resident[i])) bytes += self->resident[i]->size.kept + self->resident[i]->size.passing;
     }
     const orw_tower *images = tower_of(self, IMAGES), *texts = tower_of(self, TEXTS);

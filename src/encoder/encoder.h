@@ -14,7 +14,11 @@ typedef struct orw_encoder orw_encoder;
 
 typedef enum orw_encoder_kind { ORW_ENCODER_SIGLIP, ORW_ENCODER_CLIP, ORW_ENCODER_DINOV2 } orw_encoder_kind;
 /* Towers: only those that are asked for are read. */
-enum { ORW_ENCODER_IMAGES = 1, ORW_ENCODER_TEXTS = 2 };
+enum { ORW_ENCODER_IMAGES = 1, ORW_ENCODER_TEXTS = 2, ORW_ENCODER_INT16 = 4 };
+/* Those towers, with the images' linear layers in integers if that is the precision. Texts are few, and stay exact. */
+static inline unsigned orw_towers_in(unsigned towers, orw_type precision) {
+    return towers | (precision == ORW_INT16 ? ORW_ENCODER_INT16 : 0);
+}
 
 /* `folder`: a path, or a name for orw_model_folder: "siglip-base". ORW_ERR_INPUT: unknown kinds and options, numbers
  * that are missing or of another shape, a tower that the model has not. ORW_ERR_SYSTEM: too little memory, told before

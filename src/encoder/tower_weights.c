@@ -13,6 +13,7 @@ enum { LINE = 16 /* floats */, NAME = 256 };
 
 typedef struct walk {
     const orw_tower_plan *plan;
+    orw_type precision;
     const orw_safetensors *file;
     char prefix[NAME / 2]; /* of the names that follow */
     float *memory;
@@ -104,7 +105,7 @@ static matrix stack(walk *w, int count, const char *const *names, shape s, bool 
 }
 
 static orw_frozen freeze(walk *w, matrix m, int first, int rows) {
-    const orw_frozen layer = {rows, (int)m.K, take(w, orw_frozen_count(rows, (int)m.K))};
+    const orw_frozen layer = {rows, (int)m.K, take(w, orw_frozen_count(rows, (int)m.K, w->precision)), w->precision};
     if (reading(w)) orw_frozen_fill(&layer, w->passing + (size_t)first * m.K, w->passing + m.N * m.K + first);
     return layer;
 }
@@ -276,7 +277,7 @@ static orw_status walk_tower(walk *w, orw_tower *tower) {
 
 orw_status orw_tower_measure(orw_tower *tower, const orw_safetensors *file, orw_tower_size *size) {
     const orw_tower_plan *plan = &tower->plan;
-    walk w = {.file = file};
+    walk w = {.precision = tower->precision, .file = file};
     ORW_CALL(walk_tower(&w, tower));
     /* No more than this is alive at a time on the way through a layer. */
     const size_t computing = (size_t)plan->tokens * (size_t)(8 * plan->width + 4 * plan->inner);
@@ -289,7 +290,8 @@ orw_status orw_tower_place(orw_tower *tower, const orw_safetensors *file, void *
     orw_tower_size size;
     ORW_CALL(orw_tower_measure(tower, file, &size));
     orw_advise_huge_pages(memory, size.kept);
-    walk w = {.file = file, .memory = memory, .passing = fill ? malloc(size.passing) : NULL};
+    walk w = {
+        .precision = tower->precision, .file = file, .memory = memory, .passing = fill ? malloc(size.passing) : NULL};
     if (fill && !w.passing) return orw_error(ORW_ERR_SYSTEM, "%s: no memory to read it", orw_safetensors_file(file, 0));
     const orw_status status = walk_tower(&w, tower);
     free(w.passing);

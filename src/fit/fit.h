@@ -122,8 +122,7 @@ orw_status orw_same_classes(const orw_dataset *data, const orw_dataset *test);
 
 /* ---------------------------------------------------------------- models that are fitted ------------------------ */
 
-extern const orw_option orw_train_options[];            /* "parallel.*", "checkpoint.*", "model.precision" */
-orw_type orw_model_precision(const orw_config *config); /* of the flow's network (orw_network_round) */
+extern const orw_option orw_train_options[]; /* "parallel.*", "checkpoint.*", "model.precision" */
 extern const orw_option orw_pretrain_options[];
 extern const orw_option orw_classifier_a_options[], orw_classifier_b_options[];
 

@@ -113,12 +113,6 @@ static orw_status accept(void *context, const char *path, const orw_network *net
     return orw_pretraining_check_origin(self, path, orw_network_condition_width(network) > 0);
 }
 
-orw_type orw_model_precision(const orw_config *config) {
-    orw_type precision = ORW_F32;
-    orw_type_find(orw_config_text(config, "model.precision"), &precision);
-    return precision;
-}
-
 static orw_status run(const orw_place *place, orw_pretraining *self, orw_model *model) {
     self->mode = place->mode;
     const orw_config *config = self->config = place->config;
@@ -129,7 +123,7 @@ static orw_status run(const orw_place *place, orw_pretraining *self, orw_model *
     const orw_fit fit = {.place = place,
                          .section = "pretrain",
                          .init = "base.init",
-                         .precision = orw_model_precision(config),
+                         .precision = orw_precision_of(config),
                          .ema = orw_config_real(config, "pretrain.ema"),
                          .log_every = orw_config_int(config, "pretrain.log"),
                          .loss = flow_matching_loss,

@@ -42,6 +42,11 @@ static orw_status check_keys(const orw_config *config) {
     return orw_error(ORW_ERR_INPUT, "evaluate.metrics: found dino, but this program was compiled without its keys");
 }
 
+static orw_status open_encoder(orw_comm *comm, const orw_config *config, orw_encoder **encoder) {
+    const unsigned towers = orw_towers_in(ORW_ENCODER_IMAGES, orw_precision_of(config));
+    return orw_encoder_open(comm, orw_config_text(config, "dino.model"), towers, encoder);
+}
+
 orw_status orw_dino_open(const orw_metric_offer *offer, orw_dino *d) {
     const orw_config *config = offer->config;
     const orw_dataset unlabelled = {.channels = (int)offer->channels}, *test = offer->test ? offer->test : &unlabelled;
@@ -51,7 +56,7 @@ orw_status orw_dino_open(const orw_metric_offer *offer, orw_dino *d) {
     if (offer->channels != 1 && offer->channels != 3)
         return orw_error(ORW_ERR_INPUT, "evaluate.metrics: dino found samples of %zu channels, expected 1 or 3",
                          offer->channels);
-    ORW_CALL(orw_encoder_open(NULL, orw_config_text(config, "dino.model"), ORW_ENCODER_IMAGES, &d->encoder));
+    ORW_CALL(open_encoder(NULL, config, &d->encoder));
     ORW_CALL(orw_probe_open(orw_config_text(config, "dino.probe"), d->encoder, test, &d->probe));
     return *wanted ? orw_probe_class(&d->probe, "dino.class", wanted, &d->wanted) : ORW_OK;
 }
@@ -65,7 +70,7 @@ orw_status orw_dino_prepare(orw_comm *comm, const orw_metric_offer *offer) {
     orw_encoder *shared;
     orw_dino trial;
     ORW_CALL(check_keys(offer->config));
-    ORW_CALL(orw_encoder_open(comm, orw_config_text(offer->config, "dino.model"), ORW_ENCODER_IMAGES, &shared));
+    ORW_CALL(open_encoder(comm, offer->config, &shared));
     const orw_status status = orw_dino_open(offer, &trial);
     orw_dino_clear(&trial);
     orw_encoder_destroy(&shared);

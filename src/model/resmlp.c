@@ -144,7 +144,7 @@ static float *append(float *to, const orw_tensor *x) {
 
 orw_status orw_network_fold(const orw_network *network, float *values, orw_tape *tape, orw_network **folded) {
     *folded = NULL;
-    if (network->architecture != &orw_resmlp || network->precision != ORW_F32) return ORW_OK;
+    if (network->architecture != &orw_resmlp || network->precision == ORW_BF16) return ORW_OK;
     const resmlp *m = network->plan;
     /* A class adds to h what z does not hold. */
     if (network->condition_width || 2 * (network->channels + m->features) > m->width) return ORW_OK;

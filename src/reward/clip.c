@@ -223,7 +223,8 @@ static orw_status check(const orw_reward_host *host, const char *argument) {
 
 static orw_status load(orw_comm *comm, const orw_reward_host *host, clip *c) {
     ORW_CALL(read_keys(host, c));
-    orw_status status = orw_encoder_open(comm, orw_config_raw(host->config, "clip.model"), TOWERS, &c->encoder);
+    const unsigned towers = orw_towers_in(TOWERS, orw_precision_of(host->config));
+    orw_status status = orw_encoder_open(comm, orw_config_raw(host->config, "clip.model"), towers, &c->encoder);
     if (status == ORW_OK) status = orw_tokenizer_of(c->encoder, &c->tokenizer);
     if (status != ORW_OK) return orw_error(status, "clip.model: %s", orw_error_text());
     if (c->score != PROBABILITY || orw_encoder_kind_of(c->encoder) == ORW_ENCODER_SIGLIP) return ORW_OK;

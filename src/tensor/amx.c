@@ -10,7 +10,7 @@
  * Verified in emulation (scripts/dev/emulate.sh), not timed.
  *
  * Tiles are configured in each call and released at its end, so that nothing else need know of them. */
-#include "bfloat16.h"
+#include "amx.h"
 
 #include "base/base.h"
 

@@ -63,7 +63,7 @@ static void convolve_into(const struct orw_kernels *kernels, struct orw_convolut
 /* ---- few outputs ---- */
 
 static bool is_narrow(const struct extents *e) {
-    return e->outputs <= ORW_NARROW && e->kernels->operands == ORW_F32;
+    return e->outputs <= ORW_NARROW && e->kernels->operands != ORW_BF16;
 }
 static size_t narrow_count(const struct extents *e) {
     return (size_t)orw_blocks(e->channels) * ORW_BLOCK * ORW_TAPS * (size_t)e->outputs;
@@ -184,7 +184,7 @@ static bool grey_forward(orw_tape *tape, const struct extents *e, const float *x
 
 static bool forward(orw_tape *tape, const struct extents *e, const float *x, const float *w, const float *b, float *y) {
     if (orw_winograd_suits(e)) return orw_winograd_forward(tape, e, x, w, b, y);
-    const bool grey = e->channels == 1 && e->kernels->operands == ORW_F32 && !is_narrow(e);
+    const bool grey = e->channels == 1 && e->kernels->operands != ORW_BF16 && !is_narrow(e);
     return (grey ? grey_forward : direct_forward)(tape, e, x, w, b, y);
 }
 

@@ -9,9 +9,9 @@ struct dense {
     orw_tensor *x, *w, *b;
 };
 
-/* x[count] in the precision of the moment, as scratch where that is another than float32. NULL (sticky): no memory. */
+/* x[count] in the precision of the moment, as scratch where that is bfloat16. NULL (sticky): no memory. */
 static const float *operand(orw_tape *tape, const float *x, size_t count) {
-    if (!x || orw_tape_kernels(tape)->operands == ORW_F32) return x;
+    if (!x || orw_tape_kernels(tape)->operands != ORW_BF16) return x;
     float *rounded = orw_tape_floats(tape, count);
     if (!rounded) return NULL;
     memcpy(rounded, x, count * sizeof *x);

@@ -19,6 +19,17 @@ static inline int orw_round_up(int count, int unit) {
     return (count + unit - 1) / unit * unit;
 }
 
+/* The size of the fewest parts of `count` that have at most `most`, a multiple of `unit`; the last may be smaller. */
+static inline int orw_equal_parts(int count, int most, int unit) {
+    const int parts = (count + most - 1) / most;
+    return orw_round_up((count + parts - 1) / parts, unit);
+}
+
+/* Whether a layer is computed in integers: in a narrow one, rounding costs what the products save. */
+static inline bool orw_integers_suit(const struct orw_kernels *kernels, int inputs, int outputs) {
+    return kernels->operands == ORW_INT16 && inputs >= 32 && outputs >= 32;
+}
+
 /* Whether Winograd's algorithm is the faster one. Only the network's shapes decide, not the number of images, so that
  * an image's result does not depend on its company. */
 bool orw_winograd_suits(const struct extents *e);

@@ -1,5 +1,5 @@
 /* frozen.h - operators for networks that never learn. Their matrices are laid out for the kernels once, not at every
- * call. Forward only and in float32, on a tape that does not record; errors are sticky, as in tensor/tensor.h. A
+ * call. Forward only, on a tape that does not record; errors are sticky, as in tensor/tensor.h. A
  * sample's result does not depend on the samples beside it. Not collective. */
 #ifndef ORW_TENSOR_FROZEN_H
 #define ORW_TENSOR_FROZEN_H
@@ -9,8 +9,9 @@
 typedef struct orw_frozen {
     int outputs, inputs; /* N, K */
     float *numbers;      /* [orw_frozen_count], the caller's; in an order that holds for this CPU's kernels alone */
+    orw_type precision;  /* ORW_INT16; any other means float32 */
 } orw_frozen;
-size_t orw_frozen_count(int outputs, int inputs);
+size_t orw_frozen_count(int outputs, int inputs, orw_type precision);
 void orw_frozen_fill(const orw_frozen *layer, const float *w, const float *b); /* w[N,K], b[N] */
 
 typedef enum orw_activation {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "extents.h"
-#include "frozen_paired.h"
+#include "frozen_ways.h"
 
 enum { LEAST_ROWS = 16, ROWS = 512, SUMMED = 384, COLUMNS = 128 };
 
@@ -90,18 +90,18 @@ static void multiply_plain(orw_tape *tape, const orw_frozen *layer, const float 
     (ragged ? multiply_ragged : multiply)(tape, layer, x, rows, y);
 }
 
-static const orw_frozen_way *way(void) {
+static const orw_frozen_way *way(orw_type precision) {
     static const orw_frozen_way plain = {count_plain, fill_plain, multiply_plain};
     const orw_frozen_way *paired = orw_frozen_paired();
-    return paired ? paired : &plain;
+    return precision == ORW_INT16 ? &orw_frozen_integers : paired ? paired : &plain;
 }
 
-size_t orw_frozen_count(int outputs, int inputs) {
-    return way()->count(outputs, inputs);
+size_t orw_frozen_count(int outputs, int inputs, orw_type precision) {
+    return way(precision)->count(outputs, inputs);
 }
 
 void orw_frozen_fill(const orw_frozen *layer, const float *w, const float *b) {
-    way()->fill(layer, w, b);
+    way(layer->precision)->fill(layer, w, b);
 }
 
 orw_tensor *orw_frozen_linear(orw_tape *tape, const orw_tensor *x, const orw_frozen *layer, orw_activation activation) {
@@ -114,7 +114,7 @@ orw_tensor *orw_frozen_linear(orw_tape *tape, const orw_tensor *x, const orw_fro
     for (size_t first = 0, parts = (all + ROWS - 1) / ROWS, rows; y && parts > 0; first += rows, parts--) {
         const orw_arena_mark mark = orw_tape_save(tape);
         rows = (all - first) / parts;
-        way()->multiply(tape, layer, x->data + first * K, (int)rows, y->data + first * N);
+        way(layer->precision)->multiply(tape, layer, x->data + first * K, (int)rows, y->data + first * N);
         orw_tape_restore(tape, mark);
         if (orw_tape_failed(tape)) return NULL;
         activate(activation, y->data + first * N, rows * N);

@@ -9,7 +9,7 @@
  * product's, relative to the rows' lengths.
  *
  * Inputs come in groups of three vectors: lane j of the first two is a pair, of the third the plain one. */
-#include "frozen_paired.h"
+#include "frozen_ways.h"
 
 #ifdef __x86_64__
 #include <immintrin.h>

@@ -19,6 +19,8 @@
 #include "kernels_product.part.h"
 #include "kernels_token.part.h"
 
+#include "kernels_integers.part.h"
+
 #define TABLE(isa)  TABLE_(isa)
 #define TABLE_(isa) orw_kernels_##isa
 #define TEXT(isa)   TEXT_(isa)
@@ -27,6 +29,7 @@
 const struct orw_kernels TABLE(ORW_KERNELS) = {
     .name = TEXT(ORW_KERNELS),
     .width = WIDTH,
+    .panel = PANEL,
     .block_image = block_image,
     .packed_count = packed_count,
     .pack_weights = pack_weights,
@@ -50,6 +53,10 @@ const struct orw_kernels TABLE(ORW_KERNELS) = {
     .pack_left = pack_left,
     .pack_left_across = pack_left_across,
     .dot_blocks = dot_blocks,
+    .round_rows = round_rows,
+    .round_columns = round_columns,
+    .winograd_round_weights = winograd_round_weights,
+    .multiply_integers = multiply_integers,
     .multiply_dense = multiply_dense,
     .copy_rows = copy_rows,
     .add_column_sums = add_column_sums,

@@ -7,6 +7,7 @@
 #ifndef ORW_TENSOR_KERNELS_H
 #define ORW_TENSOR_KERNELS_H
 
+#include "integers.h"
 #include "tensor.h"
 
 #define ORW_BLOCK   16 /* channels in one plane of a blocked image */
@@ -150,6 +151,7 @@ struct orw_dense {
 struct orw_kernels {
     const char *name;
     int width;         /* floats in a vector */
+    int panel;         /* columns in a panel of integers */
     orw_type operands; /* what packed operands of products are rounded to */
 
     /* convolution */
@@ -160,11 +162,11 @@ struct orw_kernels {
     void (*convolve)(const struct orw_convolution *convolution);
     void (*convolve_weights)(const struct orw_convolution_weights *convolution);
 
-    /* Winograd's transforms: inputs and gradients of outputs to tiles; products to `outputs` channels from y on, plus
-     * `initial` unless that is NULL; a block of weights to its transform; and the gradient of such a transform to dw,
-     * which is where product->coming begins. */
-    void (*winograd_input)(const struct orw_tiles *tiles, const float *x, float *v);
-    void (*winograd_gradient)(const struct orw_tiles *tiles, const float *dy, float *m);
+    /* Winograd's transforms: `channels` channels of inputs, or of gradients of outputs, to tiles; products to `outputs`
+     * channels from y on, plus `initial` unless that is NULL; a block of weights to its transform; and the gradient of
+     * such a transform to dw, which is where product->coming begins. */
+    void (*winograd_input)(const struct orw_tiles *tiles, int channels, const float *x, float *v);
+    void (*winograd_gradient)(const struct orw_tiles *tiles, int channels, const float *dy, float *m);
     void (*winograd_output)(const struct orw_tiles *tiles, int outputs, const float *m, const float *initial, float *y,
                             bool add);
     void (*winograd_weights)(const struct orw_tile_product *product, const struct orw_weight_block *w, float *u);
@@ -194,6 +196,14 @@ struct orw_kernels {
     void (*pack_left_across)(const float *x, size_t step, int rows, int summed, float *packed);
     /* Sum of x y, y being float32 or bfloat16, which makes no difference; count: a multiple of ORW_BLOCK. */
     float (*dot_blocks)(const float *x, const void *y, size_t count, bool half);
+
+    /* Products in integers (integers.h). Rows are written in whole blocks of pairs, `step` pairs apart; columns and
+     * their scales in whole vectors. A block of at most ORW_PANELS outputs of Winograd's weights becomes 36 right
+     * operands, whose pairs and scales are `step` apart. */
+    void (*round_rows)(const struct orw_matrix *x, int32_t *pairs, size_t step, float *scales);
+    void (*round_columns)(const struct orw_matrix *x, int panel, int32_t *pairs, float *scales);
+    void (*winograd_round_weights)(const struct orw_weight_block *w, int32_t *pairs, float *scales, size_t step);
+    void (*multiply_integers)(const struct orw_integer_product *product);
 
     void (*multiply_dense)(const struct orw_dense *product); /* of small matrices */
 

@@ -138,14 +138,14 @@ INLINE void copy_window(const struct orw_tiles *t, const struct window *w, const
     }
 }
 
-INLINE void transform_tiles(const struct orw_tiles *t, const float *images, const int SIDE, float *to) {
-    const int padded = (t->channels + ORW_BLOCK - 1) / ORW_BLOCK * ORW_BLOCK;
+INLINE void transform_tiles(const struct orw_tiles *t, int channels, const float *images, const int SIDE, float *to) {
+    const int padded = (channels + ORW_BLOCK - 1) / ORW_BLOCK * ORW_BLOCK;
     float copy[ORW_NUMBERS * WIDTH] __attribute__((aligned(64)));
     for (int i = 0; i < t->count; i++, to += ORW_TILE_FLOATS) {
         const bool present = t->first + i < t->total;
         const struct window w = window_at(t, images, present ? t->first + i : 0, SIDE);
         for (int c = 0; c < padded; c += WIDTH) {
-            const int count = t->channels - c;
+            const int count = channels - c;
             float *at = to + channel_at(t->count, c);
             if (!present || count <= 0) { /* past the last tile or channel there are zeros */
                 for (int n = 0; n < ORW_NUMBERS; n++) store(at + n * ORW_BLOCK, (vector){0});
@@ -160,12 +160,12 @@ INLINE void transform_tiles(const struct orw_tiles *t, const float *images, cons
     }
 }
 
-static void winograd_input(const struct orw_tiles *t, const float *x, float *v) {
-    transform_tiles(t, x, 6, v);
+static void winograd_input(const struct orw_tiles *t, int channels, const float *x, float *v) {
+    transform_tiles(t, channels, x, 6, v);
 }
 
-static void winograd_gradient(const struct orw_tiles *t, const float *dy, float *m) {
-    transform_tiles(t, dy, 4, m);
+static void winograd_gradient(const struct orw_tiles *t, int channels, const float *dy, float *m) {
+    transform_tiles(t, channels, dy, 4, m);
 }
 
 /* ---- products to images ---- */

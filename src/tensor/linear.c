@@ -80,8 +80,8 @@ static bool few_forward(orw_tape *tape, const float *x, const orw_tensor *w, con
 typedef bool forward_function(orw_tape *tape, const float *x, const orw_tensor *w, const float *b, int rows, float *y);
 
 static forward_function *forward_of(const orw_tape *tape, const orw_tensor *x, int outputs) {
-    if (orw_linear_suits_blocks(tape, x, outputs)) return orw_blocks_forward;
     if (orw_linear_suits_product(tape, x, outputs)) return orw_product_forward;
+    if (orw_linear_suits_blocks(tape, x, outputs)) return orw_blocks_forward;
     return few_rows(x, outputs) ? few_forward : wide_forward;
 }
 
@@ -93,12 +93,12 @@ static void linear_backward(orw_tape *tape, struct node *node) {
     bool add_x = false, add_w = false;
     float *dx = orw_gradient(record->x, &add_x), *dw = orw_gradient(record->w, &add_w);
     orw_tape_count(tape, (dx ? 1 : 0) + (dw ? 1 : 0), (double)rows * inputs * outputs);
-    if (orw_linear_suits_blocks(tape, record->x, outputs)) {
-        const struct orw_linear_gradient gradient = {x, dy, rows, dx, dw, add_x, add_w};
-        orw_blocks_backward(tape, record->w, &gradient);
-    } else if (orw_linear_suits_product(tape, record->x, outputs)) {
+    if (orw_linear_suits_product(tape, record->x, outputs)) {
         if (dx) orw_product_inputs(tape, dy, record->w, rows, dx, add_x);
         if (dw) orw_product_weights(tape, dy, x, record->w, rows, dw, add_w);
+    } else if (orw_linear_suits_blocks(tape, record->x, outputs)) {
+        const struct orw_linear_gradient gradient = {x, dy, rows, dx, dw, add_x, add_w};
+        orw_blocks_backward(tape, record->w, &gradient);
     } else {
         if (dx) wide_backward(tape, dy, record->w, rows, dx, add_x);
         if (dw) orw_gemm(true, false, outputs, inputs, rows, 1, dy, outputs, x, inputs, add_w ? 1 : 0, dw, inputs);

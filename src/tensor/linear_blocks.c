@@ -17,7 +17,7 @@ enum { ROWS = 112, LEAST_ROWS = 16, MOST_WEIGHTS = 32768, MOST_COLUMNS = 512, CU
 /* Rows are an image's own: like all that decides how sums are made, it does not depend on the number of images. */
 bool orw_linear_suits_blocks(const orw_tape *tape, const orw_tensor *x, int outputs) {
     const int inputs = orw_last(x), images = x->rank > 2 ? x->shape[0] : (int)orw_rows(x);
-    if (orw_tape_kernels(tape)->operands != ORW_F32) return true;
+    if (orw_tape_kernels(tape)->operands == ORW_BF16) return true;
     return orw_rows(x) >= LEAST_ROWS * (size_t)images && inputs % ORW_BLOCK == 0 && outputs % ORW_BLOCK == 0 &&
            inputs <= MOST_COLUMNS && outputs <= MOST_COLUMNS && inputs * outputs <= MOST_WEIGHTS;
 }
@@ -36,7 +36,7 @@ struct work {
 
 static bool work_take(orw_tape *tape, const orw_tensor *w, bool backward, struct work *work) {
     const struct orw_kernels *kernels = orw_tape_kernels(tape);
-    const bool whole = kernels->operands == ORW_F32;
+    const bool whole = kernels->operands != ORW_BF16;
     *work = (struct work){.kernels = kernels,
                           .most_outputs = whole ? w->shape[0] : smaller(w->shape[0], CUT),
                           .most_inputs = whole ? w->shape[1] : smaller(w->shape[1], CUT)};

@@ -1,4 +1,4 @@
-/* pairs.h - pairs of bfloat16 numbers, which the CPU's instructions for them multiply and add (bfloat16.c, amx.c).
+/* pairs.h - pairs of bfloat16 numbers, which the CPU's instructions for them multiply and add (amx.c).
  *
  * Operands come as in float32, rounded, so that the lower halves of their numbers are zero: a pair is one number
  * shifted into the lower half of the other.

@@ -2,15 +2,21 @@
  * and the gradients dx = dy W and dW = dy^T x.
  *
  * The left operand is packed once for ROWS rows. The right one is cut into blocks that stay in the second-level cache
- * while all rows meet them; each is packed just before, from float32 or bfloat16. */
+ * while all rows meet them; each is packed just before, from float32 or bfloat16. In integers, packing
+ * is rounding, and small matrices come here too. */
 #include "product.h"
 
+#include "extents.h"
+
 enum { LEAST_ROWS = 16, LEAST_WEIGHTS = 1 << 20, ROWS = 512, MOST_BLOCK = 1 << 16 };
+
+enum { INTEGER_DEPTH = 256 }; /* summed numbers that share a scale */
 
 /* Rows are an image's own: like all that decides how sums are made, it does not depend on the number of images. */
 bool orw_linear_suits_product(const orw_tape *tape, const orw_tensor *x, int outputs) {
     const int inputs = orw_last(x);
-    return orw_tape_kernels(tape)->operands == ORW_F32 && x->rank > 2 &&
+    if (x->rank > 2 && orw_integers_suit(orw_tape_kernels(tape), inputs, outputs)) return true;
+    return orw_tape_kernels(tape)->operands != ORW_BF16 && x->rank > 2 &&
            orw_rows(x) >= LEAST_ROWS * (size_t)x->shape[0] && inputs % ORW_BLOCK == 0 && outputs % ORW_BLOCK == 0 &&
            (size_t)inputs * (size_t)outputs >= LEAST_WEIGHTS;
 }
@@ -90,8 +96,82 @@ static void multiply_rows(const struct product *p, int first, int rows, float *l
     }
 }
 
+/* ---- in integers ---- */
+
+/* Numbers from (row, column) on, of a matrix with `step` columns. */
+static struct orw_matrix part_of(const float *x, const uint16_t *half, int step, int row, int rows, int column,
+                                 int columns) {
+    const size_t at = (size_t)row * (size_t)step + (size_t)column;
+    return (struct orw_matrix){
+        half ? (const void *)(half + at) : x + at, half != NULL, (size_t)step, ORW_BLOCK, rows, columns};
+}
+
+struct integer_work {
+    int32_t *a, *b, *b_rows;
+    float *a_scales, b_scales[ORW_PANELS];
+};
+
+/* What `summed` numbers from k on add to `rows` rows from `first` on. */
+static void multiply_integer_block(const struct product *p, struct integer_work *w, int k, int summed, int first,
+                                   int rows) {
+    const struct orw_kernels *kernels = orw_kernels();
+    const size_t step = (size_t)orw_round_up(orw_pairs(summed), ORW_BLOCK) | ORW_BLOCK;
+    struct orw_integer_product plan = {.a = w->a,
+                                       .b = w->b,
+                                       .a_row = p->a_across ? 0 : step,
+                                       .a_scales = w->a_scales,
+                                       .b_scales = w->b_scales,
+                                       .a_scale_step = 1,
+                                       .rows = rows,
+                                       .pairs = orw_pairs(summed),
+                                       .add = p->add || k > 0,
+                                       .c_row = (size_t)p->columns,
+                                       .c_block = ORW_BLOCK};
+    const struct orw_matrix a = p->a_across ? part_of(p->a, NULL, p->rows, k, summed, first, rows)
+                                            : part_of(p->a, NULL, p->summed, first, rows, k, summed);
+    if (p->a_across)
+        kernels->round_columns(&a, ORW_BLOCK, w->a, w->a_scales);
+    else
+        kernels->round_rows(&a, w->a, step, w->a_scales);
+    for (int n = 0; n < p->columns; n += kernels->panel) {
+        plan.columns = smaller(kernels->panel, p->columns - n);
+        const struct orw_matrix b = p->b_across ? part_of(p->b, p->half, p->summed, n, plan.columns, k, summed)
+                                                : part_of(p->b, p->half, p->columns, k, summed, n, plan.columns);
+        if (p->b_across) {
+            kernels->round_rows(&b, w->b_rows, step, w->b_scales);
+            kernels->transpose((float *)w->b_rows, step, plan.columns, plan.pairs, (float *)w->b,
+                               (size_t)kernels->panel);
+        } else {
+            kernels->round_columns(&b, kernels->panel, w->b, w->b_scales);
+        }
+        plan.initial = p->bias ? p->bias + n : NULL;
+        plan.c = p->c + (size_t)first * plan.c_row + n;
+        kernels->multiply_integers(&plan);
+    }
+}
+
+static bool multiply_integers(orw_tape *tape, const struct product *p) {
+    const int depth = orw_equal_parts(p->summed, INTEGER_DEPTH, 2 * ORW_BLOCK),
+              most = orw_equal_parts(p->rows, ROWS, ORW_BLOCK);
+    const size_t step = (size_t)depth / 2 + ORW_BLOCK;
+    const orw_arena_mark mark = orw_tape_save(tape);
+    struct integer_work w = {.a = (int32_t *)orw_tape_floats(tape, (size_t)most * step),
+                             .b = (int32_t *)orw_tape_floats(tape, ORW_PANELS * step),
+                             .b_rows = (int32_t *)orw_tape_floats(tape, ORW_PANELS * step),
+                             .a_scales = orw_tape_floats(tape, (size_t)most)};
+    const bool ready = !orw_tape_failed(tape);
+    for (int k = 0; ready && k < p->summed; k += depth)
+        for (int first = 0; first < p->rows; first += most)
+            multiply_integer_block(p, &w, k, smaller(depth, p->summed - k), first, smaller(most, p->rows - first));
+    orw_tape_restore(tape, mark);
+    return ready;
+}
+
+/* ---- the layer ---- */
+
 /* False (sticky): no memory. */
 static bool multiply(orw_tape *tape, const struct product *p) {
+    if (orw_tape_kernels(tape)->operands == ORW_INT16) return multiply_integers(tape, p);
     const orw_arena_mark mark = orw_tape_save(tape);
     int parts = (p->rows + ROWS - 1) / ROWS; /* of about the same size */
     float *left = orw_tape_floats(tape, (size_t)((p->rows + parts - 1) / parts) * (size_t)p->summed + ORW_BLOCK),

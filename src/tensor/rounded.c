@@ -55,7 +55,6 @@ static void softmax_backward(float *scores, float *dp, int rows, int keys, const
 
 struct orw_kernels orw_kernels_rounded(const struct orw_kernels *kernels) {
     struct orw_kernels rounded = *kernels;
-    rounded.operands = ORW_BF16;
     rounded.block_image = block_image;
     rounded.pack_weights = pack_weights;
     rounded.block_rows = block_rows;

@@ -13,7 +13,7 @@
 
 /* What numbers are stored as. Values in tensors, and all sums, are float32; of other types are operands of products and
  * numbers at rest. One table knows sizes and conversions. */
-typedef enum orw_type { ORW_F32, ORW_BF16, ORW_TYPES } orw_type;
+typedef enum orw_type { ORW_F32, ORW_BF16, ORW_TYPES, ORW_INT16 = ORW_TYPES /* of operands alone */ } orw_type;
 typedef struct orw_type_traits {
     const char *name;                                                /* "f32", "bf16" */
     size_t size;                                                     /* bytes of a number */
@@ -22,6 +22,12 @@ typedef struct orw_type_traits {
 } orw_type_traits;
 const orw_type_traits *orw_type_of(orw_type type);
 bool orw_type_find(const char *name, orw_type *type); /* false: no such type */
+
+/* A precision is the type of products' operands. Its name is "f32", "bf16", "int16", or "auto" for orw_cpu_precision.
+ * ORW_ERR_INPUT: another name. */
+orw_status orw_precision_find(const char *name, orw_type *precision);
+const char *orw_precision_name(orw_type precision);
+orw_type orw_precision_of(const orw_config *config); /* model.precision; ORW_F32 where that key is not declared */
 
 struct orw_tensor {
     float *data;
@@ -39,7 +45,8 @@ void orw_tape_destroy(orw_tape **tape);
 void orw_tape_begin(orw_tape *tape, bool record);
 /* What the operands of products (linear layers, convolutions, attention) are rounded to from now on, until the next
  * begin: ORW_F32 at first, not at all. Sums, and everything else, are in float32. What is remembered goes back as it
- * came. Returns what it was before. */
+ * came. ORW_INT16 (integers.h) is for the products that it speeds up, and leaves the others in float32. Returns what it
+ * was before. */
 orw_type orw_tape_precision(orw_tape *tape, orw_type precision);
 orw_status orw_tape_status(const orw_tape *tape); /* ORW_OK or the first failure, its text in orw_error_text */
 /* For models: records a failure of their own as if an operator had failed (the first one stays); returns NULL. */

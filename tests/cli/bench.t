@@ -122,7 +122,7 @@ fails "seconds: '0', expected a number from" "no time" "$orw" bench --seconds 0
 fails "seconds: 'nan', expected" "time that is no number" "$orw" bench --seconds nan
 fails "seconds: '1s', expected" "a unit" "$orw" bench --seconds 1s
 fails "clock: 'sun', expected wall or cpu" "another clock" "$orw" bench --clock sun
-fails "precision: 'f16', expected f32 or bf16" "another precision" "$orw" bench --precision f16
+fails "precision: 'f16', expected auto, f32" "another precision" "$orw" bench --precision f16
 fails "unknown option '--filtre', the nearest one is '--filter'" "a misspelt option" "$orw" bench --filtre x
 fails "'unet' is one argument too many" "an operand" "$orw" bench unet
 # (Open MPI has files of its own there, unless a launcher gives it a place.)

@@ -72,7 +72,7 @@ fails "no --prompts given" "a transformer without a text encoder" "$orw" sample 
 
 fails "classifier.h5: holds a classifier, expected a flow model" "a classifier does not flow" "$orw" sample classifier.h5 no.h5
 fails "a run file, expected a model file" "a run file is no model" "$orw" sample seed1/run.h5 no.h5
-fails "precision: 'f16', expected f32 or bf16" "an unknown precision" "$orw" sample flow.h5 no.h5 --precision f16
+fails "precision: 'f16', expected auto, f32" "an unknown precision" "$orw" sample flow.h5 no.h5 --precision f16
 fails "solver" "an unknown solver" "$orw" sample flow.h5 no.h5 --solver rk4
 fails "nowhere/no.h5" "a place that does not exist" "$orw" sample flow.h5 nowhere/no.h5 --count 2 --steps 1
 if grep -q -e -fsanitize "$BUILD/flags"; then

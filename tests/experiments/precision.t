@@ -22,7 +22,6 @@ is "$(differing one two)" "" "two ranks give the bits of one"
 like "$(differing one f32)" "base/model.h5.*$one/policy.h5" "they are not those of float32, before and in fine-tuning"
 unlike "$(differing one f32)" "classifier_" "but the classifiers' are"
 like "$(identity one)" "model.precision = bf16" "the precision is part of a result's identity"
-unlike "$(identity f32)" "model.precision" "unless it is float32, as in results that know no such key"
 
 # shellcheck disable=SC2086
 stop cut $half
@@ -34,5 +33,5 @@ is "$(state cut)$(moved cut)" "$before" "and nothing was moved or made"
 once cut --set finetune.updates_per_round=40 $half
 is "$status" 0 "but in its own precision: $err"
 exists "cut/$one/policy.h5" "to its end"
-fails 'model.precision = "f16": expected one of f32|bf16' "a precision that there is not" "$program" "$config" --set model.precision=f16
+fails 'model.precision = "f16": expected one of auto|f32' "a precision that there is not" "$program" "$config" --set model.precision=f16
 done_testing

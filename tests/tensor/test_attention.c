@@ -54,8 +54,8 @@ static void check(int tokens, int width) {
 }
 
 static void checks(void) {
-    for (int own = 0; own < 3; own++) {
-        if (own > 0 && !emulate(own == 2)) break;
+    for (int own = 0; own < 2; own++) {
+        if (own > 0 && !emulate()) break;
         check(9, 5);
         check(150, 20);
     }

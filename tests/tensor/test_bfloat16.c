@@ -1,4 +1,4 @@
-/* test_bfloat16.c - the kernels on VDPBF16PS against plain sums of their plans: with the instruction emulated, and with
+/* test_bfloat16.c - the kernels on TDPBF16PS against plain sums of their plans: with the instruction emulated, and with
  * the instruction itself where the CPU has it. */
 #include "../tap.h"
 #include "emulated.h"
@@ -133,12 +133,7 @@ static void check(shape s) {
     plans p;
     make_plans(&s, &p);
     sum_plainly(&s, &p);
-    judge_both("VDPBF16PS, emulated", &s, &p, convolve, convolve_weights);
     judge_both("TDPBF16PS, emulated", &s, &p, convolve_tiles, convolve_weights_tiles);
-    if (orw_bfloat16_use(&own))
-        judge_both("VDPBF16PS", &s, &p, own.convolve, own.convolve_weights);
-    else
-        skip("this CPU has no VDPBF16PS");
     if (orw_amx_use(&own))
         judge_both("TDPBF16PS", &s, &p, own.convolve, own.convolve_weights);
     else

@@ -138,8 +138,7 @@ static void checks(void) {
     check_times(1, 5, 3, 17, 16, 1, 2, false, false);
     check_times(1, 2, 2, 3, 5, 1, 2, true, false);
     check_rounded_shapes();
-    if (emulate(false)) check_rounded_shapes();
-    if (emulate(true)) check_rounded_shapes();
+    if (emulate()) check_rounded_shapes();
 }
 
 int main(void) {

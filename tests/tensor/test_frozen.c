@@ -5,12 +5,13 @@
 #include "../tap.h"
 #include "tensor/frozen.h"
 
-static void check(orw_tape *tape, int rows, int N, int K) {
+static void check(orw_tape *tape, orw_type precision, int rows, int N, int K) {
     orw_stream stream = orw_stream_open(1, ORW_PURPOSE_TEST, 0, 0);
     orw_tape_begin(tape, false);
     orw_tensor *x = orw_tape_tensor(tape, 3, (int[]){1, rows, K});
     float *w = orw_tape_scratch(tape, (size_t)(N * K + N) * sizeof *w), *b = w + N * K;
-    const orw_frozen layer = {N, K, orw_tape_scratch(tape, orw_frozen_count(N, K) * sizeof(float))};
+    const orw_frozen layer = {N, K, orw_tape_scratch(tape, orw_frozen_count(N, K, precision) * sizeof(float)),
+                              precision};
     orw_stream_normals(&stream, x->data, orw_tensor_count(x));
     orw_stream_normals(&stream, w, (size_t)(N * K + N));
     orw_frozen_fill(&layer, w, b);
@@ -19,7 +20,7 @@ static void check(orw_tape *tape, int rows, int N, int K) {
     for (int i = 0; i < rows * N; i++) {
         double sum = b[i % N];
         for (int k = 0; k < K; k++) sum += (double)x->data[i / N * K + k] * w[i % N * K + k];
-        wrong += !(fabs(y->data[i] - sum * erfc(-sum / sqrt(2)) / 2) < 1e-6 * K);
+        wrong += !(fabs(y->data[i] - sum * erfc(-sum / sqrt(2)) / 2) < (precision == ORW_F32 ? 1e-6 : 1e-4) * K);
     }
     ok(wrong == 0, "%d rows of %d inputs to %d outputs, through GELU", rows, K, N);
     const orw_tensor *last =
@@ -28,14 +29,15 @@ static void check(orw_tape *tape, int rows, int N, int K) {
 }
 
 /* Rows of x and of W of any size, zero too, with one input a thousand times the others, as transformers have them. */
-static void check_scales(orw_tape *tape) {
+static void check_scales(orw_tape *tape, orw_type precision) {
     enum { ROWS = 5, K = 768 };
     static const float size[ROWS] = {0, 1e-9f, 1e-3f, 1, 1e7f}, b[ROWS] = {0};
     static float w[ROWS * K];
     orw_stream stream = orw_stream_open(2, ORW_PURPOSE_TEST, 0, 0);
     orw_tape_begin(tape, false);
     orw_tensor *x = orw_tape_tensor(tape, 3, (int[]){1, ROWS, K});
-    const orw_frozen layer = {ROWS, K, orw_tape_scratch(tape, orw_frozen_count(ROWS, K) * sizeof(float))};
+    const orw_frozen layer = {ROWS, K, orw_tape_scratch(tape, orw_frozen_count(ROWS, K, precision) * sizeof(float)),
+                              precision};
     orw_stream_normals(&stream, x->data, ROWS * K);
     orw_stream_normals(&stream, w, ROWS * K);
     for (int i = 0; i < ROWS * K; i++) {
@@ -44,6 +46,7 @@ static void check_scales(orw_tape *tape) {
     }
     orw_frozen_fill(&layer, w, b);
     const orw_tensor *y = orw_frozen_linear(tape, x, &layer, ORW_ACTIVATION_NONE);
+    const double most = precision == ORW_F32 ? 2e-7 : 1e-4;
     int wrong = 0;
     for (int i = 0; i < ROWS * ROWS; i++) {
         double sum = 0, left = 0, right = 0;
@@ -51,21 +54,26 @@ static void check_scales(orw_tape *tape) {
             const double from = x->data[i / ROWS * K + k], weight = w[i % ROWS * K + k];
             sum += from * weight, left += from * from, right += weight * weight;
         }
-        wrong += !(fabs(y->data[i] - sum) <= 2e-7 * sqrt(left * right));
+        wrong += !(fabs(y->data[i] - sum) <= most * sqrt(left * right));
     }
-    ok(wrong == 0, "rows from 0 to 1e7: errors are 2e-7 of the rows' lengths at most (%d are larger)", wrong);
+    ok(wrong == 0, "rows from 0 to 1e7: errors are %g of the rows' lengths at most (%d are larger)", most, wrong);
+}
+
+static void check_in(orw_tape *tape, orw_type precision) {
+    check(tape, precision, 17, 272, 784);
+    check(tape, precision, 15, 131, 389);
+    check(tape, precision, 1031, 16, 32);
+    check(tape, precision, 513, 5, 3);
+    check(tape, precision, 64, 40, 100);
+    check(tape, precision, 196, 48, 96);
+    check_scales(tape, precision);
 }
 
 int main(void) {
     orw_tape *tape;
     if (orw_tape_create(&tape) != ORW_OK) return 1;
-    check(tape, 17, 272, 784);
-    check(tape, 15, 131, 389);
-    check(tape, 1031, 16, 32);
-    check(tape, 513, 5, 3);
-    check(tape, 64, 40, 100);
-    check(tape, 196, 48, 96);
-    check_scales(tape);
+    check_in(tape, ORW_F32);
+    check_in(tape, ORW_INT16);
     orw_tape_destroy(&tape);
     return done_testing();
 }

@@ -38,8 +38,8 @@ static void check_linear(int rows, int inputs, int outputs, bool bias) {
 }
 
 static void check_linear_rounded(void) {
-    for (int own = 0; own < 3; own++) {
-        if (own > 0 && !emulate(own == 2)) break;
+    for (int own = 0; own < 2; own++) {
+        if (own > 0 && !emulate()) break;
         check_linear_in(ORW_BF16, 3, 17, 33, true);
         check_linear_in(ORW_BF16, 64, 16, 32, false);
         check_linear_in(ORW_BF16, 3, 272, 260, true); /* cut, with ragged ends */

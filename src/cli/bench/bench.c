@@ -12,7 +12,7 @@
 
 static const char usage[] =
     "usage: [mpirun -n N] orw bench [--filter REGEX] [--batch N] [--seconds S] [--clock wall|cpu]\n"
-    "                              [--precision f32|bf16] [--list]\n"
+    "                              [--precision P] [--list]\n"
     "Times the kernels, the reduction, the models and the online loop, one row per number: case, metric, value, unit,\n"
     "separated by tabs. Where this was measured stands before, in lines that begin with #.\n"
     "\n"
@@ -22,7 +22,7 @@ static const char usage[] =
     "  --clock C        wall (default): time that passes; cpu: time that the process was given a core for, which is "
     "the\n"
     "                   better judge on a machine that others use (allreduce, loop: wall, except rounds_run)\n"
-    "  --precision P    f32 (default), or bf16: what operands of the models' and operators' products are rounded to\n"
+    "  --precision P    of the products' operands: auto (default), f32, int16 or bf16\n"
     "  --list           case, metric and meaning of all measurements, without measuring\n"
     "\n"
     "A value is the median over repetitions. METRIC_spread is the distance of the quartiles in percent of it,\n"
@@ -85,8 +85,8 @@ static orw_status read_request(int argc, char **argv, request *asked, orw_bench 
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands none;
     ORW_CALL(orw_cli_read(argc, argv, usage, options, 0, 0, &none));
-    if (!orw_type_find(asked->precision, &bench->precision))
-        return orw_error(ORW_ERR_INPUT, "--precision: '%s', expected f32 or bf16", asked->precision);
+    ORW_CALL(orw_blame("--precision", orw_precision_find(asked->precision, &bench->precision)));
+    asked->precision = orw_precision_name(bench->precision);
     if (strcmp(asked->clock, "cpu") == 0)
         orw_bench_use_cpu_time();
     else if (strcmp(asked->clock, "wall") != 0)
@@ -134,7 +134,7 @@ static orw_status run(const request *asked, const orw_bench *bench) {
 }
 
 int orw_cli_bench(int argc, char **argv) {
-    request asked = {.precision = "f32", .clock = "wall"};
+    request asked = {.precision = "auto", .clock = "wall"};
     orw_bench bench = {.seconds = 1};
     orw_comm *comm = NULL;
     if (orw_cli_help(argc, argv, usage)) return 0;

@@ -21,8 +21,10 @@ static orw_status measure(const orw_bench *bench, const orw_bench_item *item) {
     subject s = {.encoder = NULL};
     orw_bench_timing timing;
     orw_bench_memory_begin();
-    if (bench->precision != ORW_F32 || orw_encoder_open(NULL, item->name, ORW_ENCODER_IMAGES, &s.encoder) != ORW_OK) {
-        orw_bench_skip(bench, item, "%s", bench->precision != ORW_F32 ? "encoders compute in f32" : orw_error_text());
+    const unsigned towers = orw_towers_in(ORW_ENCODER_IMAGES, bench->precision);
+    if (bench->precision == ORW_BF16 || orw_encoder_open(NULL, item->name, towers, &s.encoder) != ORW_OK) {
+        orw_bench_skip(bench, item, "%s",
+                       bench->precision == ORW_BF16 ? "encoders compute in f32 or int16" : orw_error_text());
         return ORW_OK;
     }
     s.image = orw_bench_normals(SIDE * SIDE * CHANNELS, 0);

@@ -1,6 +1,6 @@
-/* frozen_paired.h - private: frozen layers on a CPU that adds in other units than it multiplies in. */
-#ifndef ORW_TENSOR_FROZEN_PAIRED_H
-#define ORW_TENSOR_FROZEN_PAIRED_H
+/* frozen_ways.h - private: the ways to lay out a frozen layer and multiply by it. */
+#ifndef ORW_TENSOR_FROZEN_WAYS_H
+#define ORW_TENSOR_FROZEN_WAYS_H
 
 #include "frozen.h"
 
@@ -13,5 +13,6 @@ typedef struct orw_frozen_way {
 
 /* NULL unless the CPU is AMD's and its AVX-512 is in use. */
 const orw_frozen_way *orw_frozen_paired(void);
+extern const orw_frozen_way orw_frozen_integers;
 
 #endif
