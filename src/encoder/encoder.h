@@ -15,7 +15,7 @@ typedef struct orw_encoder orw_encoder;
 typedef enum orw_encoder_kind { ORW_ENCODER_SIGLIP, ORW_ENCODER_CLIP, ORW_ENCODER_DINOV2 } orw_encoder_kind;
 /* Towers: only those that are asked for are read. */
 enum { ORW_ENCODER_IMAGES = 1, ORW_ENCODER_TEXTS = 2, ORW_ENCODER_INT16 = 4 };
-/* Those towers, with the images' linear layers in integers if that is the precision. Texts are few, and stay exact. */
+/* Those towers, with the images' products in integers if that is the precision. Texts are few, and stay exact. */
 static inline unsigned orw_towers_in(unsigned towers, orw_type precision) {
     return towers | (precision == ORW_INT16 ? ORW_ENCODER_INT16 : 0);
 }

@@ -81,6 +81,7 @@ orw_status orw_tower_see(const orw_tower *tower, orw_tape *tape, int height, int
     const orw_tower_plan *plan = &tower->plan;
     const int first = tower->class_token ? 1 + plan->registers : 0, inputs = tower->patches.inputs;
     orw_tape_begin(tape, false);
+    orw_tape_precision(tape, tower->precision);
     orw_tensor *tokens = orw_tape_tensor(tape, 3, (int[]){1, plan->tokens, inputs});
     if (!tokens) return orw_tape_status(tape);
     memset(tokens->data, 0, (size_t)(first * inputs) * sizeof(float)); /* keeps those tokens' places */

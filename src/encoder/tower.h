@@ -51,7 +51,7 @@ typedef struct orw_tower_facts {
 /* What a kind has not is NULL, or has no outputs. */
 typedef struct orw_tower {
     orw_tower_plan plan;
-    orw_type precision; /* of its linear layers */
+    orw_type precision; /* of its products */
     const orw_tower_facts *facts;
     const float *words, *class_token, *positions; /* [vocabulary,D], [1 + registers,D], [T,D] */
     const float *first_norm, *last_norm;

@@ -7,7 +7,8 @@
  * sqrt(width), dV = P^T dO, dQ = dS K, dK = dS^T Q.
  *
  * All products run in the convolution's kernels: blocks of rows are blocked images of one row of pixels, and packed
- * keys and values the weights. */
+ * keys and values the weights. Those that sum over keys or channels may instead run in integers, where a packed chunk
+ * is its scales followed by its pairs. */
 #include "extents.h"
 
 #include <math.h>
@@ -65,6 +66,7 @@ struct work {
     float *q, *d_out;         /* blocks of rows */
     float *p, *dp;            /* scores */
     float *sums;              /* [QUERIES][padded] */
+    int32_t *pairs;           /* rounded rows; NULL: there are no integers */
     float largest[QUERIES], correction[QUERIES], delta[QUERIES];
     float sum[QUERIES * ORW_BLOCK];
 };
@@ -81,7 +83,8 @@ static struct work *work_take(orw_tape *tape, const struct attention *a, bool ba
     if (!w) return NULL;
     *w = (struct work){.kernels = orw_tape_kernels(tape), .tokens = a->tokens, .width = a->width};
     w->padded = orw_round_up(a->width, w->kernels->width);
-    w->chunk = KEYS * (size_t)w->padded;
+    const bool integers = orw_integers_suit(w->kernels, a->width, a->tokens);
+    w->chunk = KEYS * (size_t)orw_round_up(w->padded, integers ? ORW_PANELS : 1);
     w->across = KEYS * blocked;
     bool done = take(tape, &w->keys, chunks * w->across) && take(tape, &w->values, chunks * w->chunk) &&
                 take(tape, &w->q, QUERIES * blocked) && take(tape, &w->p, QUERIES * KEYS) &&
@@ -90,12 +93,61 @@ static struct work *work_take(orw_tape *tape, const struct attention *a, bool ba
         done = take(tape, &w->values_across, chunks * w->across) && take(tape, &w->keys_down, chunks * w->chunk) &&
                take(tape, &w->d_keys, chunks * w->chunk) && take(tape, &w->d_values, chunks * w->chunk) &&
                take(tape, &w->d_out, QUERIES * blocked) && take(tape, &w->dp, QUERIES * KEYS);
-    if (!done) return NULL;
-    return w;
+    if (integers) w->pairs = (int32_t *)orw_tape_floats(tape, ORW_PANELS * (blocked + KEYS));
+    return done && !orw_tape_failed(tape) ? w : NULL;
 }
 
 static int smaller(int a, int b) {
     return a < b ? a : b;
+}
+
+/* A chunk of keys (or values) for multiply_across. */
+static void pack_across(const struct work *w, const float *x, size_t row, int keys, float *packed) {
+    const struct orw_kernels *kernels = w->kernels;
+    if (!w->pairs) {
+        kernels->pack_columns(x, row, keys, w->width, packed);
+        return;
+    }
+    const int pairs = orw_pairs(w->width);
+    const size_t step = (size_t)orw_round_up(pairs, ORW_BLOCK);
+    memset(packed, 0, KEYS * sizeof *packed); /* the scores past the last key are zeros */
+    for (int n = 0; n < keys; n += kernels->panel) {
+        const struct orw_matrix m = {
+            x + (size_t)n * row, false, row, ORW_BLOCK, smaller(kernels->panel, keys - n), w->width};
+        kernels->round_rows(&m, w->pairs, step, packed + n);
+        kernels->transpose((float *)w->pairs, step, m.rows, pairs, packed + KEYS + n * pairs, (size_t)kernels->panel);
+    }
+}
+
+/* The same for multiply_down. */
+static void pack_down(const struct work *w, const float *x, size_t row, int keys, float *packed) {
+    const struct orw_matrix m = {x, false, row, ORW_BLOCK, keys, w->width};
+    if (w->pairs)
+        w->kernels->round_columns(&m, w->kernels->panel, (int32_t *)packed + w->padded, packed);
+    else
+        w->kernels->pack_rows(x, row, keys, w->width, packed);
+}
+
+/* A plan's product of blocked rows, in integers. The packed chunk has room for so many scales. */
+static void multiply_integers(const struct work *w, const struct orw_convolution *plan, int summed, int scales) {
+    const int rows = plan->columns, pairs = orw_pairs(summed);
+    const struct orw_matrix m = {plan->input, false, ORW_BLOCK, (size_t)rows * ORW_BLOCK, rows, summed};
+    float row_scales[QUERIES];
+    const struct orw_integer_product product = {.a = w->pairs,
+                                                .b = (const int32_t *)plan->weights + scales,
+                                                .a_row = (size_t)orw_round_up(pairs, ORW_BLOCK),
+                                                .a_scales = row_scales,
+                                                .b_scales = plan->weights,
+                                                .a_scale_step = 1,
+                                                .rows = rows,
+                                                .pairs = pairs,
+                                                .columns = plan->outputs,
+                                                .add = !plan->clear,
+                                                .c = plan->output,
+                                                .c_row = plan->output_pixel,
+                                                .c_block = plan->output_plane ? plan->output_plane : ORW_BLOCK};
+    w->kernels->round_rows(&m, w->pairs, product.a_row, row_scales);
+    w->kernels->multiply_integers(&product);
 }
 
 /* Scores, blocked: a block of `rows` rows times a packed chunk of keys (or values). */
@@ -113,7 +165,10 @@ static void multiply_across(const struct work *w, const float *block, int rows, 
                                    .columns = rows,
                                    .outputs = orw_round_up(keys, ORW_BLOCK)};
     orw_row_terms(w->width, rows, &plan.taps, plan.offset);
-    w->kernels->convolve(&plan);
+    if (w->pairs)
+        multiply_integers(w, &plan, w->width, KEYS);
+    else
+        w->kernels->convolve(&plan);
 }
 
 /* sums = or, after the first chunk, += scores times a packed chunk of values (or keys). */
@@ -130,7 +185,10 @@ static void multiply_down(const struct work *w, const float *scores, int rows, c
                                    .columns = rows,
                                    .outputs = w->padded};
     orw_row_terms(keys, rows, &plan.taps, plan.offset);
-    w->kernels->convolve(&plan);
+    if (w->pairs)
+        multiply_integers(w, &plan, keys, w->padded);
+    else
+        w->kernels->convolve(&plan);
 }
 
 /* packed[key, d] += sum over rows of scores[row, key] block[row, d]. */
@@ -160,8 +218,8 @@ static void attend(struct work *w, const struct head *h) {
     const struct orw_kernels *kernels = w->kernels;
     for (int t = 0, chunk = 0; t < w->tokens; t += KEYS, chunk++) {
         const int keys = smaller(KEYS, w->tokens - t);
-        kernels->pack_columns(h->k + (size_t)t * h->row, h->row, keys, w->width, w->keys + (size_t)chunk * w->across);
-        kernels->pack_rows(h->v + (size_t)t * h->row, h->row, keys, w->width, w->values + (size_t)chunk * w->chunk);
+        pack_across(w, h->k + (size_t)t * h->row, h->row, keys, w->keys + (size_t)chunk * w->across);
+        pack_down(w, h->v + (size_t)t * h->row, h->row, keys, w->values + (size_t)chunk * w->chunk);
     }
     for (int first = 0; first < w->tokens; first += QUERIES) {
         const int rows = smaller(QUERIES, w->tokens - first);
@@ -198,13 +256,12 @@ static void attention_again(orw_tape *tape, struct node *node) {
 /* ---- backward ---- */
 
 static void pack_for_backward(struct work *w, const struct head *h) {
-    const struct orw_kernels *kernels = w->kernels;
     for (int t = 0, chunk = 0; t < w->tokens; t += KEYS, chunk++) {
         const int keys = smaller(KEYS, w->tokens - t);
         const size_t at = (size_t)t * h->row;
-        kernels->pack_columns(h->k + at, h->row, keys, w->width, w->keys + (size_t)chunk * w->across);
-        kernels->pack_columns(h->v + at, h->row, keys, w->width, w->values_across + (size_t)chunk * w->across);
-        kernels->pack_rows(h->k + at, h->row, keys, w->width, w->keys_down + (size_t)chunk * w->chunk);
+        pack_across(w, h->k + at, h->row, keys, w->keys + (size_t)chunk * w->across);
+        pack_across(w, h->v + at, h->row, keys, w->values_across + (size_t)chunk * w->across);
+        pack_down(w, h->k + at, h->row, keys, w->keys_down + (size_t)chunk * w->chunk);
         memset(w->d_keys + (size_t)chunk * w->chunk, 0, w->chunk * sizeof(float));
         memset(w->d_values + (size_t)chunk * w->chunk, 0, w->chunk * sizeof(float));
     }

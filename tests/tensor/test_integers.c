@@ -178,6 +178,30 @@ static void check_spreading(orw_tape *tape, layer *l, shape s, float bad) {
     ok(spreads, "%g is not swallowed", (double)bad);
 }
 
+/* Against float32, which test_attention.c holds against plain sums. */
+static void check_attention(orw_tape *tape, layer *l, int tokens, int width) {
+    const int all = 2 * tokens * width;
+    draw(l, (shape){2, 0, tokens, 3 * width, width, false});
+    for (int exact = 0; exact < 2; exact++) {
+        memset(l->gradient[exact], 0, sizeof l->gradient[exact]);
+        orw_tape_begin(tape, true);
+        orw_tape_precision(tape, exact ? ORW_F32 : ORW_INT16);
+        orw_tensor *qkv = orw_tape_view(tape, l->value[X], l->gradient[exact], 3, (int[]){1, tokens, 6 * width});
+        orw_tensor *y = orw_reshape(tape, orw_attention(tape, qkv, 2, true), 1, &all);
+        if (!y) abort();
+        memcpy(l->gradient[exact] + 3 * all, y->data, (size_t)all * sizeof(float));
+        if (orw_tape_backward(tape, orw_weighted_sum(tape, y, l->gradient[Y]), 1) != ORW_OK) abort();
+    }
+    double errors = 0, squares = 0;
+    for (int i = 0; i < 4 * all; i++) {
+        errors += pow(l->gradient[0][i] - l->gradient[1][i], 2);
+        squares += pow(l->gradient[1][i], 2);
+    }
+    const double error = sqrt(errors / squares);
+    ok(error > 1e-5 && error < 5e-4, "attention of %d tokens of %d: result and gradients to %.1e", tokens, width,
+       error);
+}
+
 static void check_all(void) {
     static layer l;
     static const shape shapes[] = {{2, 0, 1, 32, 32, false},   {3, 0, 7, 33, 70, false},   {2, 0, 19, 80, 49, false},
@@ -193,6 +217,9 @@ static void check_all(void) {
         check_spreading(tape, &l, small[i], NAN);
         check_spreading(tape, &l, small[i], INFINITY);
     }
+    check_attention(tape, &l, 35, 32);
+    check_attention(tape, &l, 257, 64);
+    check_attention(tape, &l, 150, 83);
     orw_tape_destroy(&tape);
 }
 
