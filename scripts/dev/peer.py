@@ -1,16 +1,19 @@
 #!/usr/bin/env python3
-"""peer.py - `orw bench` beside PyTorch on this machine: the same networks, in turn, and the ratio of their rates.
+"""peer.py - `orw bench` beside PyTorch and OpenVINO on this machine: the same networks, in turn, their rates and their errors.
 
-usage: scripts/dev/peer.py [--cases REGEX] [--metrics forward,train] [--modes eager,compile] [--settings REGEX] [--seconds S] [--turns N]
-                       [--cores 1|2] [--precision f32|bf16] [--clock wall|cpu] [--patience S] [--orw build/bin/orw]
+usage: scripts/dev/peer.py [--cases REGEX] [--metrics forward,train] [--modes eager,compile,openvino] [--settings REGEX] [--seconds S] [--turns N]
+                       [--cores 1|2] [--precision auto|f32|int16|bf16] [--clock wall|cpu] [--patience S] [--orw build/bin/orw]
 
-The peer is whatever PyTorch this python3 imports (python3 -m pip install torch torchcfm pot diffusers), at its best: each
-of eager and torch.compile, each with and without channels_last, is tried, and the fastest counts; one that is not ready
-after --patience seconds (1200) is left out, with a word; --settings tries only some, as own+compile+contiguous. The networks are written here, with scaled_dot_product_attention;
-TorchCFM's own U-Nets are tried beside them, and SD3's transformer and ddpm-cifar10 are diffusers'. They have as many parameters as orw's, or it stops.
+The peers are whatever this python3 imports (python3 -m pip install torch torchcfm pot diffusers transformers peft openvino). Each mode is
+tried in f32 and bf16, and PyTorch with and without channels_last; --settings tries only some, as own+compile+bf16+contiguous.
+One that is not ready after --patience seconds (1200) is left out, with a word. --precision is orw's.
+The networks are written here, with scaled_dot_product_attention; TorchCFM's own U-Nets are tried beside them, and the others are
+diffusers' and transformers'. They have as many parameters as orw's, or it stops. Only the encoders have trained weights, and orw's time for them
+includes resizing. The cases sd3-* take gigabytes, and run only where --cases is given.
 With --cores 2 the peer may use two threads or two processes, and orw has two ranks.
 --clock cpu compares processor time, the better judge on one core of a machine that others use as well.
-Rows: case, metric, orw's and the peer's rate in images per second, ratio, the peer's best setting; separated by tabs."""
+Rows: case, metric, orw's and the peer's rate in images per second, ratio, the peer's setting, orw's and the peer's error; separated by tabs.
+Every peer has a row that begins with #; that of the best is repeated without. An error is the distance of the result, in training of the gradient, from the same program's in float32, over its length."""
 import argparse, itertools, os, re, signal, statistics, subprocess, sys, tempfile, threading, time
 
 # name: batch, image (channels, height, width), channels, blocks, multipliers, attention at, groups, head width, fold
@@ -21,7 +24,9 @@ UNETS = {
     "unet-cifar": (8, (3, 32, 32), 128, 2, (1, 2, 2, 2), (2,), 32, 64, 1),
     "unet-cifar-small": (16, (3, 32, 32), 32, 2, (1, 2, 2, 2), (2,), 32, 64, 1),
 }
-CASES = [*UNETS, "ddpm-cifar10", "mmdit-small", "hybrid"]
+ENCODERS = "siglip-base", "dinov2-small"
+SD3 = {"sd3-256-short": 32, "sd3-512-short": 64}  # the side of the latents
+CASES = [*UNETS, "ddpm-cifar10", "mmdit-small", "hybrid", *ENCODERS, *SD3]
 LAYOUTS = "contiguous", "channels_last"
 
 
@@ -221,7 +226,44 @@ def own_hybrid(nn, F, torch, batch, width=128, heads=4, channels=48, head=64, wo
 
 def authors(case):
     """Whose networks there are for it. TorchCFM's U-Net has 32 groups, and attention in plain products."""
-    return ["own", "torchcfm"] if case in UNETS and UNETS[case][6] == 32 else ["diffusers"] if case in ("mmdit-small", "ddpm-cifar10") else ["own"]
+    if case in UNETS or case == "hybrid":
+        return ["own", "torchcfm"] if case in UNETS and UNETS[case][6] == 32 else ["own"]
+    return ["transformers" if case in ENCODERS else "diffusers"]
+
+
+def image_tower(nn, torch, case):
+    from transformers import AutoModel
+    model = AutoModel.from_pretrained(os.path.join(os.environ.get("ORW_DATA", "data"), "models", case), dtype=torch.float32)
+
+    class Tower(nn.Module):
+        def __init__(self):
+            super().__init__()
+            self.tower = getattr(model, "vision_model", model)
+
+        def forward(self, t, x):
+            return self.tower(x).pooler_output
+
+    return Tower()
+
+
+def adapted_sd3(nn, torch):
+    """Four blocks of Stable Diffusion 3 with adapters of rank 32, under one prompt."""
+    from diffusers import SD3Transformer2DModel
+    from peft import LoraConfig
+
+    class Adapted(nn.Module):
+        def __init__(self):
+            super().__init__()
+            self.net = SD3Transformer2DModel(num_layers=4, num_attention_heads=24, caption_projection_dim=1536, pos_embed_max_size=192)
+            self.net.requires_grad_(False)
+            self.net.add_adapter(LoraConfig(r=32, lora_alpha=32, target_modules="to_q to_k to_v to_out.0 add_q_proj add_k_proj add_v_proj to_add_out".split()))
+            self.register_buffer("text", torch.randn(1, 154, 4096), persistent=False)
+            self.register_buffer("pooled", torch.randn(1, 2048), persistent=False)
+
+        def forward(self, t, x):
+            return self.net(x, encoder_hidden_states=self.text, pooled_projections=self.pooled, timestep=1000 * t, return_dict=False)[0]
+
+    return Adapted()
 
 
 def make_peer(case, author):
@@ -248,6 +290,10 @@ def make_peer(case, author):
     if case == "ddpm-cifar10":
         from peer_round import Flow
         return Flow(), 8, (3, 32, 32)
+    if case in ENCODERS:
+        return image_tower(nn, torch, case), 4, (3, 224, 224)
+    if case in SD3:
+        return adapted_sd3(nn, torch), 1, (16, SD3[case], SD3[case])
     if case == "hybrid":
         return own_hybrid(nn, F, torch, 16), 16, (3, 32, 32)
     batch, image, channels, blocks, multipliers, attention, groups, head, fold = UNETS[case]
@@ -259,36 +305,62 @@ def make_peer(case, author):
     return own_unet(nn, F, torch, image, channels, blocks, multipliers, attention, groups, head, fold), batch, image
 
 
-def serve(case, setting, metric, threads, precision, clock):
+def in_openvino(torch, net, t, x, precision, threads):
+    import openvino
+    model = openvino.convert_model(torch.export.export(net, (t, x)))
+    model.reshape({port: list(a.shape) for port, a in zip(model.inputs[::-1], (x, t))})
+    compiled = openvino.compile_model(model, "CPU", {"INFERENCE_NUM_THREADS": threads, "INFERENCE_PRECISION_HINT": precision,
+                                                     "ENABLE_CPU_PINNING": False})
+    request = compiled.create_infer_request()
+    return lambda t, x: torch.from_numpy(request.infer([t.numpy(), x.numpy()][-len(model.inputs):])[0])
+
+
+def serve(case, setting, metric, threads, clock):
     """One network in a process of its own: a line "SECONDS" on stdin, a rate on stdout."""
     import torch
-    author, mode, layout = setting.split("+")
+    author, mode, precision, layout = setting.split("+")
     torch.set_num_threads(threads)
     torch.manual_seed(1)
     net, batch, image = make_peer(case, author)
-    for p in net.parameters():  # zero-initialised layers would spare the gradient's work nothing, but let it be real
+    for p in net.parameters() if case not in (*ENCODERS, *SD3) else ():  # zeros would hide the errors of the layers before them
         torch.nn.init.normal_(p, std=0.02) if p.abs().sum() == 0 else None
-    x, t, u = torch.randn(batch, *image), torch.rand(batch), torch.randn(batch, *image)
+    x, t, u = torch.randn(batch, *image), (torch.arange(batch) + 0.5) / batch, torch.randn(batch, *image)
+    if case in ENCODERS:
+        x = torch.nn.functional.interpolate(x[..., :32, :32].clamp(-1, 1), image[1:], mode="bicubic")
     if layout == "channels_last":
         net, x = net.to(memory_format=torch.channels_last), x.contiguous(memory_format=torch.channels_last)
-    optimiser = torch.optim.Adam(net.parameters(), 1e-4)
-    run = torch.compile(net) if mode == "compile" else net
-    half = lambda: torch.autocast("cpu", dtype=torch.bfloat16, enabled=precision == "bf16")
+    if metric == "forward":
+        net.eval().requires_grad_(False)
+    trained = [p for p in net.parameters() if p.requires_grad]
+    run, half = net, False
 
-    def train():
-        with half():
-            loss = ((run(t, x).float() - u) ** 2).mean()
-        optimiser.zero_grad()
+    def result():
+        """The output, or the gradients. SD3's update has the W2 term, whose reference costs a pass."""
+        with torch.autocast("cpu", dtype=torch.bfloat16, enabled=half):
+            with torch.no_grad():
+                v = run(t, x) if metric == "forward" or case in SD3 else None
+            if metric == "forward":
+                return [v]
+            found = run(t, x).float()
+        loss = ((found - u) ** 2).mean() + (0 if v is None else 0.2 * ((found - v) ** 2).mean())
+        net.zero_grad()
         loss.backward()
-        optimiser.step()
+        return [p.grad for p in trained if p.grad is not None]
 
-    def forward():
-        with torch.inference_mode() if mode == "eager" else torch.no_grad(), half():
-            run(t, x)
-
-    body, now = (train if metric == "train" else forward), (time.process_time if clock == "cpu" else time.perf_counter)
-    body(), body()
-    print(f"{sum(p.numel() for p in net.state_dict().values() if p.is_floating_point())}", flush=True)
+    flat = lambda parts: torch.cat([a.flatten().double() for a in parts])
+    exact = flat(result())
+    if mode == "openvino":
+        run = in_openvino(torch, net, t, x, precision, threads)
+    else:
+        half = precision == "bf16"
+        for m in net.modules() if half else ():  # what is not trained is rounded once
+            m.bfloat16() if isinstance(m, (torch.nn.Linear, torch.nn.Conv1d, torch.nn.Conv2d)) and not m.weight.requires_grad else None
+        run = torch.compile(net, options={"freezing": metric == "forward"}) if mode == "compile" else net
+    error = (flat(result()) - exact).norm() / exact.norm()
+    optimiser = torch.optim.Adam(trained, 1e-4, fused=True) if trained else None
+    body, now = lambda: (result(), optimiser and optimiser.step()), (time.process_time if clock == "cpu" else time.perf_counter)
+    body()
+    print(sum(p.numel() for p in net.state_dict().values() if p.is_floating_point()), float(error), flush=True)
     for line in sys.stdin:
         times, end = [], now() + float(line)
         while now() < end or len(times) < 3:
@@ -315,7 +387,7 @@ class Peer:
     """One or two processes with one setting."""
 
     def __init__(self, asked, case, setting, metric, processes, threads):
-        command = [sys.executable, __file__, "--serve", case, "+".join(setting), metric, str(threads), asked.precision, asked.clock]
+        command = [sys.executable, __file__, "--serve", case, "+".join(setting), metric, str(threads), asked.clock]
         self.why, self.name = "", "+".join(setting) + (f" {processes}x{threads}" if processes * threads > 1 else "")
         self.workers = [subprocess.Popen(command, stdin=subprocess.PIPE, stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True,
                                          start_new_session=True) for _ in range(processes)]
@@ -323,7 +395,7 @@ class Peer:
         late.start()
         ready = [w.stdout.readline() for w in self.workers]
         late.cancel()
-        self.parameters = int(ready[0]) if all(ready) else 0
+        self.parameters, self.error = map(float, ready[0].split()) if all(ready) else (0, 0)
         self.why = "" if self.parameters else self.why or why_it_died(self.workers[0].stderr.read())
 
     def give_up(self):
@@ -343,66 +415,53 @@ class Peer:
             w.wait()
 
 
-def ours_of(asked, case, metric):
-    """Images per second, and the number of parameters."""
+def ours_of(asked, case, metric, *more):
+    """The rows of `orw bench` by their suffixes; that without one is in images per second."""
     launch = [] if asked.cores == 1 else os.environ.get("MPIRUN", "mpirun --bind-to none").split() + ["-n", str(asked.cores)]
-    command = [*launch, asked.orw, "bench", "--filter", f"^{case}/{metric}$", "--seconds", str(asked.seconds), "--clock", asked.clock,
-               "--precision", asked.precision]
+    name = "update" if case in SD3 and metric == "train" else metric
+    command = [*launch, asked.orw, "bench", "--filter", f"^{case}/{name}$", "--seconds", str(asked.seconds), "--clock", asked.clock,
+               "--precision", asked.precision, *more]
     out = subprocess.run(command, capture_output=True, text=True)
-    found = {tuple(fields[:2]): float(fields[2]) for fields in map(lambda line: line.split("\t"), out.stdout.splitlines())
-             if fields[0] == case}
-    if (case, metric) in found:  # all ranks measure at once, rank 0 tells
-        return asked.cores * found[case, metric], int(found[case, f"{metric}_parameters"])
-    refuse(f"{' '.join(command)}: no rate, status {out.returncode}: {out.stderr.strip()}")
+    found = {fields[1][len(name):]: float(fields[2]) for fields in (line.split("\t") for line in out.stdout.splitlines()) if fields[0] == case}
+    if "" not in found:
+        refuse(f"{' '.join(command)}: no rate, status {out.returncode}: {out.stderr.strip()}")
+    return found | {"": asked.cores * (1 / found[""] if case in SD3 else found[""])}  # all ranks measure at once, rank 0 tells
 
 
 def compare(asked, case, metric):
     shapes = [(1, 1)] if asked.cores == 1 else [(1, asked.cores), (asked.cores, 1)]
-    best = None
-    for setting in itertools.product(authors(case), asked.modes.split(","), LAYOUTS):
-        if not re.search(asked.settings, "+".join(setting)):
+    rows, first = [], None
+    for setting, shape in itertools.product(itertools.product(authors(case), asked.modes.split(","), ("f32", "bf16"), LAYOUTS), shapes):
+        tokens = case in ("mmdit-small", *ENCODERS, *SD3)
+        if not re.search(asked.settings, "+".join(setting)) or (setting[1] == "openvino" and metric == "train") or (
+                setting[3] != LAYOUTS[0] and (tokens or setting[1] == "openvino")):
             continue
-        for processes, threads in shapes:
-            peer = Peer(asked, case, setting, metric, processes, threads)
-            if not peer.parameters:
-                print(f"# {case} {metric}: {peer.name} skipped: {peer.why}", flush=True)
-                peer.close()
-                continue
-            rate = peer.rate(asked.seconds)
-            print(f"# {case} {metric}: {peer.name} {rate:.4g} images/s", flush=True)
-            if best and best[0] >= rate:
-                peer.close()
-            else:
-                if best:
-                    best[1].close()
-                best = rate, peer
-    if not best:
-        return
-    ours, theirs = [], []
-    for _ in range(asked.turns):
-        rate, parameters = ours_of(asked, case, metric)
-        if parameters != best[1].parameters:
-            refuse(f"{case}: orw's network has {parameters} parameters, the peer's {best[1].parameters}, expected the same network")
-        ours.append(rate)
-        theirs.append(best[1].rate(asked.seconds))
-    a, b = statistics.median(ours), statistics.median(theirs)
-    print(f"{case}\t{metric}\t{a:.4g}\t{b:.4g}\t{a / b:.3g}\t{best[1].name}", flush=True)
-    best[1].close()
+        peer = Peer(asked, case, setting, metric, *shape)
+        if peer.parameters:
+            first = first or ours_of(asked, case, metric, "--error")
+            if first.get("_parameters", peer.parameters) != peer.parameters:
+                refuse(f"{case}: orw's network has {first['_parameters']:.0f} parameters, the peer's {peer.parameters:.0f}, expected the same network")
+            a, b = map(statistics.median, zip(*((ours_of(asked, case, metric)[""], peer.rate(asked.seconds)) for _ in range(asked.turns))))
+            rows.append((a / b, f"{case}\t{metric}\t{a:.4g}\t{b:.4g}\t{a / b:.3g}\t{peer.name}\t{first['_error']:.2g}\t{peer.error:.2g}"))
+        print(f"# {rows[-1][1]}" if peer.parameters else f"# {case} {metric}: {peer.name} skipped: {peer.why}", flush=True)
+        peer.close()
+    if rows:
+        print(min(rows)[1], flush=True)
 
 
 def main():
     if sys.argv[1:2] == ["--serve"]:
-        case, setting, metric, threads, precision, clock = sys.argv[2:]
-        return serve(case, setting, metric, int(threads), precision, clock)
+        case, setting, metric, threads, clock = sys.argv[2:]
+        return serve(case, setting, metric, int(threads), clock)
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter, usage=argparse.SUPPRESS)
     parser.add_argument("--cases", default="")
     parser.add_argument("--metrics", default="forward,train")
-    parser.add_argument("--modes", default="eager,compile")
+    parser.add_argument("--modes", default="eager,compile,openvino")
     parser.add_argument("--settings", default="")
     parser.add_argument("--seconds", type=float, default=5)
     parser.add_argument("--turns", type=int, default=5)
     parser.add_argument("--cores", type=int, default=1, choices=(1, 2))
-    parser.add_argument("--precision", default="f32", choices=("f32", "bf16"))
+    parser.add_argument("--precision", default="auto", choices=("auto", "f32", "int16", "bf16"))
     parser.add_argument("--clock", default="wall", choices=("wall", "cpu"))
     parser.add_argument("--patience", type=float, default=1200, help="seconds that torch.compile may take")
     parser.add_argument("--orw", default=os.path.join(os.environ.get("BUILD", "build"), "bin", "orw"))
@@ -411,18 +470,19 @@ def main():
         refuse("--clock cpu, expected --cores 1: threads share the work, not the time")
     if not os.access(asked.orw, os.X_OK):
         refuse(f"{asked.orw}: no such program, expected orw (make build), or --orw")
+    asked.cache = os.environ.get("TORCHINDUCTOR_CACHE_DIR")  # torch sets it
     try:
         import torch
     except ImportError as error:
         print(f"SKIP no PyTorch for {sys.executable}: {error} (python3 -m pip install torch torchcfm pot diffusers)")
         return
     print(f"# torch {torch.__version__}, {asked.cores} core{'s' * (asked.cores > 1)}, {asked.precision}, {asked.clock} time, "
-          f"{asked.turns} turns of {asked.seconds:g} s\n# case\tmetric\torw\tpeer\tratio\tpeer's setting", flush=True)
+          f"{asked.turns} turns of {asked.seconds:g} s\n# case\tmetric\torw\tpeer\tratio\tpeer's setting\torw's error\tpeer's error", flush=True)
     with tempfile.TemporaryDirectory() as cache:  # of its own: one that was interrupted has left half-written programs
-        os.environ["TORCHINDUCTOR_CACHE_DIR"] = cache
+        os.environ["TORCHINDUCTOR_CACHE_DIR"] = asked.cache or cache
         for case in CASES:
             for metric in asked.metrics.split(","):
-                if re.search(asked.cases, f"{case}/{metric}"):
+                if re.search(asked.cases, f"{case}/{metric}") and (asked.cases or case not in SD3) and (metric == "forward" or case not in ENCODERS):
                     compare(asked, case, metric)
 
 

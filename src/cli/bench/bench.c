@@ -12,7 +12,7 @@
 
 static const char usage[] =
     "usage: [mpirun -n N] orw bench [--filter REGEX] [--batch N] [--seconds S] [--clock wall|cpu]\n"
-    "                              [--precision P] [--list]\n"
+    "                              [--precision P] [--error] [--list]\n"
     "Times the kernels, the reduction, the models and the online loop, one row per number: case, metric, value, unit,\n"
     "separated by tabs. Where this was measured stands before, in lines that begin with #.\n"
     "\n"
@@ -23,6 +23,8 @@ static const char usage[] =
     "the\n"
     "                   better judge on a machine that others use (allreduce, loop: wall, except rounds_run)\n"
     "  --precision P    of the products' operands: auto (default), f32, int16 or bf16\n"
+    "  --error          adds METRIC_error for networks: the relative distance of the result, or of the gradient, from\n"
+    "                   float32's\n"
     "  --list           case, metric and meaning of all measurements, without measuring\n"
     "\n"
     "A value is the median over repetitions. METRIC_spread is the distance of the quartiles in percent of it,\n"
@@ -76,13 +78,11 @@ static orw_status read_seconds(const char *text, double *seconds) {
 }
 
 static orw_status read_request(int argc, char **argv, request *asked, orw_bench *bench) {
-    const orw_cli_option options[] = {{"--filter", ORW_CLI_TEXT, &asked->filter, 0, 0},
-                                      {"--batch", ORW_CLI_INT, &bench->batch, 1, 4096},
-                                      {"--seconds", ORW_CLI_TEXT, &asked->seconds, 0, 0},
-                                      {"--precision", ORW_CLI_TEXT, &asked->precision, 0, 0},
-                                      {"--clock", ORW_CLI_TEXT, &asked->clock, 0, 0},
-                                      {"--list", ORW_CLI_SWITCH, &asked->list, 0, 0},
-                                      {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    const orw_cli_option options[] = {
+        {"--filter", ORW_CLI_TEXT, &asked->filter, 0, 0},   {"--batch", ORW_CLI_INT, &bench->batch, 1, 4096},
+        {"--seconds", ORW_CLI_TEXT, &asked->seconds, 0, 0}, {"--precision", ORW_CLI_TEXT, &asked->precision, 0, 0},
+        {"--clock", ORW_CLI_TEXT, &asked->clock, 0, 0},     {"--error", ORW_CLI_SWITCH, &bench->errors, 0, 0},
+        {"--list", ORW_CLI_SWITCH, &asked->list, 0, 0},     {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands none;
     ORW_CALL(orw_cli_read(argc, argv, usage, options, 0, 0, &none));
     ORW_CALL(orw_blame("--precision", orw_precision_find(asked->precision, &bench->precision)));

@@ -10,6 +10,7 @@ typedef struct orw_bench {
     int batch;          /* images; 0: each measurement's own */
     double seconds;     /* of repetitions per measurement */
     orw_type precision; /* of products' operands: models, operators, loop */
+    bool errors;        /* networks also get METRIC_error */
     bool filtered;      /* there is a filter, which names what is measured */
 } orw_bench;
 
@@ -64,6 +65,12 @@ void orw_bench_flops(const orw_bench *bench, const orw_bench_item *item, orw_ben
  * speed of memcpy on such an array. */
 void orw_bench_bytes(const orw_bench *bench, const orw_bench_item *item, orw_bench_timing timing, size_t bytes,
                      int passes);
+/* METRIC_error: the distance of found[count] from exact[count], over the length of the latter. */
+void orw_bench_error(const orw_bench *bench, const orw_bench_item *item, const float *found, const float *exact,
+                     size_t count);
+/* With bench->errors, that row for what body(context) leaves in (*result)[count], against the network in float32. */
+orw_status orw_bench_network_error(const orw_bench *bench, const orw_bench_item *item, orw_network *network,
+                                   orw_bench_body body, void *context, float *const *result, size_t count);
 /* "# NAME METRIC skipped: ...", from rank 0. */
 void orw_bench_skip(const orw_bench *bench, const orw_bench_item *item, const char *format, ...)
     __attribute__((format(printf, 3, 4)));

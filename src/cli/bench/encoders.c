@@ -17,6 +17,19 @@ static orw_status encode(void *context) {
     return orw_encoder_images(s->encoder, s->tape, 1, SIDE, SIDE, CHANNELS, s->image, s->vector);
 }
 
+/* s.vector has been made. */
+static orw_status measure_error(const orw_bench *bench, const orw_bench_item *item, subject s) {
+    const float *found = s.vector;
+    const size_t width = (size_t)orw_encoder_width(s.encoder);
+    ORW_CALL(orw_encoder_open(NULL, item->name, ORW_ENCODER_IMAGES, &s.encoder));
+    s.vector = malloc(width * sizeof *s.vector);
+    const orw_status status = s.vector ? encode(&s) : orw_error(ORW_ERR_SYSTEM, "no memory for a vector");
+    if (status == ORW_OK) orw_bench_error(bench, item, found, s.vector, width);
+    free(s.vector);
+    orw_encoder_destroy(&s.encoder);
+    return status;
+}
+
 static orw_status measure(const orw_bench *bench, const orw_bench_item *item) {
     subject s = {.encoder = NULL};
     orw_bench_timing timing;
@@ -38,6 +51,7 @@ static orw_status measure(const orw_bench *bench, const orw_bench_item *item) {
                       100 * 1e-9 * orw_tape_operations(s.tape) / timing.median / orw_bench_peak(), "%");
         orw_bench_row(bench, item, "_memory", orw_bench_memory_peak(), "MiB");
     }
+    if (status == ORW_OK && bench->errors) status = measure_error(bench, item, s);
     free(s.vector);
     free(s.image);
     orw_tape_destroy(&s.tape);

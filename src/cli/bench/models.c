@@ -16,14 +16,16 @@ typedef struct subject {
     float *values, *gradient; /* [P] */
     float *x, *t, *u;         /* [batch, D], [batch], [batch, D] */
     int *conditions;          /* [batch, condition width] zeros; NULL where the network takes none */
+    float *v;                 /* of the last forward pass, on the tape */
     int shape[4];             /* of x */
 } subject;
 
 static orw_status forward(void *context) {
-    const subject *s = context;
+    subject *s = context;
     const orw_field field = {s->network, s->values};
     orw_tape_begin(s->tape, false);
-    orw_field_velocity(&field, s->tape, NULL, s->batch, s->t, s->x, s->conditions);
+    const orw_tensor *v = orw_field_velocity(&field, s->tape, NULL, s->batch, s->t, s->x, s->conditions);
+    s->v = v ? v->data : NULL;
     return orw_tape_status(s->tape);
 }
 
@@ -99,12 +101,30 @@ static void close_subject(subject *s) {
     free(s->conditions);
 }
 
+/* Layers that begin as zeros would hide the errors of those before them. */
+static orw_status measure_error(const orw_bench *bench, const orw_bench_item *item, subject s) {
+    for (int i = 0; i < orw_network_parameter_count(s.network); i++) {
+        const orw_parameter *p = orw_network_parameter(s.network, i);
+        orw_stream stream = orw_stream_open(1, ORW_PURPOSE_TEST, 1, (uint32_t)i);
+        float *numbers = orw_parameter_data(p, s.values);
+        if (p->init != ORW_INIT_ZERO) continue;
+        orw_stream_normals(&stream, numbers, p->count);
+        for (size_t j = 0; j < p->count; j++) numbers[j] *= 0.02f;
+    }
+    s.updates = false;
+    return s.records
+               ? orw_bench_network_error(bench, item, s.network, train, &s, &s.gradient, orw_network_size(s.network))
+               : orw_bench_network_error(bench, item, s.network, forward, &s, &s.v,
+                                         (size_t)(s.batch * s.shape[1] * s.shape[2] * s.shape[3]));
+}
+
 static orw_status measure(const orw_bench *bench, const orw_bench_item *item) {
     const double mebi = 1 << 20;
     subject s;
     orw_bench_timing timing;
     orw_bench_memory_begin();
     orw_status status = open_subject(bench, item, &s);
+    if (status == ORW_OK && bench->errors) status = measure_error(bench, item, s);
     if (status == ORW_OK) status = orw_bench_time(bench, s.records ? train : forward, &s, &timing);
     if (status == ORW_OK) {
         orw_bench_rate(bench, item, timing, s.batch, "images/s");

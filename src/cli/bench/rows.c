@@ -1,7 +1,13 @@
 /* rows.c - the rows that are printed, by rank 0. */
 #include "bench.h"
 
+#include "base/local.h"
+#include "model/model.h"
+
+#include <math.h>
 #include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
 
 bool orw_bench_speaks(const orw_bench *bench) {
     return orw_comm_rank(bench->comm) == 0;
@@ -41,4 +47,28 @@ void orw_bench_skip(const orw_bench *bench, const orw_bench_item *item, const ch
     va_end(arguments);
     printf("\n");
     fflush(stdout);
+}
+
+void orw_bench_error(const orw_bench *bench, const orw_bench_item *item, const float *found, const float *exact,
+                     size_t count) {
+    double errors = 0, squares = 0;
+    for (size_t i = 0; i < count; i++) {
+        errors += ((double)found[i] - exact[i]) * ((double)found[i] - exact[i]);
+        squares += (double)exact[i] * exact[i];
+    }
+    orw_bench_row(bench, item, "_error", sqrt(errors / squares), "relative");
+}
+
+orw_status orw_bench_network_error(const orw_bench *bench, const orw_bench_item *item, orw_network *network,
+                                   orw_bench_body body, void *context, float *const *result, size_t count) {
+    if (!bench->errors) return ORW_OK;
+    ORW_LOCAL(orw_free) float *exact = malloc(count * sizeof *exact);
+    if (!exact) return orw_error(ORW_ERR_SYSTEM, "no memory for %zu numbers", count);
+    orw_network_round(network, ORW_F32);
+    ORW_CALL(body(context));
+    memcpy(exact, *result, count * sizeof *exact);
+    orw_network_round(network, bench->precision);
+    ORW_CALL(body(context));
+    orw_bench_error(bench, item, *result, exact, count);
+    return ORW_OK;
 }

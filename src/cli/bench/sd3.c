@@ -22,6 +22,7 @@ typedef struct subject {
     orw_tape *tape;
     float *values, *reference, *gradient; /* of the adapters: the base is the network's */
     float *x, *u, *prompt, *pooled, *image;
+    float *v;            /* of the last forward pass, on the tape */
     orw_prompts prompts; /* one, and the empty one */
     double operations;   /* of v_ref, which the tape has forgotten after an update */
 } subject;
@@ -145,15 +146,16 @@ static void close_subject(subject *s) {
 }
 
 static orw_status forward(void *context) {
-    const subject *s = context;
+    subject *s = context;
     const orw_field field = {s->network, s->values};
     orw_tape_begin(s->tape, false);
-    orw_field_velocity(&field, s->tape, NULL, 1, &middle, s->x, &condition);
+    const orw_tensor *v = orw_field_velocity(&field, s->tape, NULL, 1, &middle, s->x, &condition);
+    s->v = v ? v->data : NULL;
     return orw_tape_status(s->tape);
 }
 
-/* One update of the paper's loss on one image: w |v - u|^2 + alpha |v - v_ref|^2, backward, Adam on the adapters. */
-static orw_status update(void *context) {
+/* The adapters' gradient of the paper's loss on one image: w |v - u|^2 + alpha |v - v_ref|^2. */
+static orw_status gradient(void *context) {
     subject *s = context;
     const orw_field field = {s->network, s->values}, reference = {s->network, s->reference};
     const int shape[4] = {1, s->size, s->size, CHANNELS};
@@ -175,7 +177,13 @@ static orw_status update(void *context) {
     orw_status status = orw_tape_status(s->tape);
     if (status == ORW_OK) status = orw_tape_backward(s->tape, loss, 1);
     free(v_ref);
-    return status == ORW_OK ? orw_optimiser_step(s->optimiser, s->values, s->gradient) : status;
+    return status;
+}
+
+static orw_status update(void *context) {
+    const subject *s = context;
+    ORW_CALL(gradient(context));
+    return orw_optimiser_step(s->optimiser, s->values, s->gradient);
 }
 
 static orw_status decode(void *context) {
@@ -203,6 +211,12 @@ static orw_status measure(const orw_bench *bench, const orw_bench_item *item) {
     }
     orw_bench_memory_begin();
     orw_status status = open_subject(bench, item, &s);
+    if (status == ORW_OK && body == update)
+        status =
+            orw_bench_network_error(bench, item, s.network, gradient, &s, &s.gradient, orw_network_size(s.network));
+    if (status == ORW_OK && body == forward)
+        status =
+            orw_bench_network_error(bench, item, s.network, forward, &s, &s.v, (size_t)(s.size * s.size * CHANNELS));
     if (status == ORW_OK) status = time_body(bench, body, &s, &timing);
     if (status == ORW_OK) {
         orw_bench_row(bench, item, "", timing.median, "s");
