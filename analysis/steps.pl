@@ -5,7 +5,7 @@
 #   judge    tables to OUT/claims.tsv, OUT/verdicts.tsv and OUT/figures/findings.tsv; needs no gnuplot
 #   draw     tables to figures, in OUT/figures
 #   report   judge, and OUT/report.html with the figures that are there
-#   summary  prints the verdicts with their numbers and controls
+#   summary  prints a line for each claim
 #   profile  prints the profile that the results were made with
 # --only restricts draw, and --quiet does not list its figures. --checks replaces an experiment's table of checks. ORW names the tool.
 use strict;

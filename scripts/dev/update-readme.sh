@@ -72,6 +72,5 @@ fill docs/running.md profiles profiles
 for name in rewards texts; do fill docs/tune.md $name awk -v table=$name -f scripts/dev/tuning/ranges.awk scripts/dev/tuning/measured.tsv; done
 for file in experiments/*/README.md; do fill "$file" cost cost "$(basename "${file%/*}")"; done
 if [ -d results/published/evidence ]; then
-    fill README.md findings analysis/published.pl --summary results/published
     fill docs/findings.md verdicts analysis/published.pl --table results/published
 fi

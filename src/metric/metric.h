@@ -14,7 +14,7 @@ int orw_summarise(const double *x, int count, orw_summary *summary);
 /* Kish's effective sample size (sum |w|)^2 / sum w^2, |w| since advantages have both signs; 0 when all are 0. */
 double orw_effective_sample_size(const float *weight, int count);
 /* The tilt weight[count] = exp(lambda r) / (their sum) of rewards r whose mean by these weights is `mean`: what perfect
- * reward weighting makes of equally likely items, after any number of rounds at any tau (w^N q, claim C11). Rewards
+ * reward weighting makes of equally likely items, after any number of rounds at any tau (w^N q, Theorem 2). Rewards
  * that are not finite weigh 0. False: no lambda does it, since `mean` does not lie between the rewards. */
 int orw_tilt(const double *reward, int count, double mean, double *weight, double *lambda);
 /* Mean over elements of the unbiased variance across the batch: half the mean squared distance of a pair, per element.

@@ -18,7 +18,7 @@ answers() { awk -F '\t' -v claim="$2" -v settings="$3" '$1 == claim && $5 == set
 # digits OUT WORDS [SEEDS [GROUP OF THE LOGIT AT ALPHA 0]]: the paper's settings and good results, but for WORDS.
 digits() {
     world "$1" target_image "${3:-3}" <<END
-* reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none base.init=m alike:0.1:0.5 judge_effective_digits:10:3:0
+* reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none finetune.coupling=optimal classifier_a.parity=true base.init=m alike:0.1:0.5 judge_effective_digits:10:3:0
 * watched_p_even:0.5:0.995 judge_even:0.5:0.99 judge_confidence:0.965:0.96 digit0:0.1:0.4 digit1:0.1:0 digit2:0.1:0.3 digit3:0.1:0 digit4:0.1:0.3
 * digit5:0.1:0 digit6:0.1:0 digit7:0.1:0 digit8:0.1:0 digit9:0.1:0 $2
 orw orw 0
@@ -39,17 +39,19 @@ like "$(of good C1 here verdict hacking drift budget)" " 0.50 .* 0.995 ± 0.002|
 is "$(awk -F '\t' '$1 == "C1" && $3 == "orw:0.3" { print $5, $6, $7, $8, $9 }' good/claims.tsv)" "0.995 0.9925 0.9975 3 holds" "Student's interval"
 like "$(of good C2 verdict changes beside)" \
     "^reproduced with changes|logit reward, τ = 0.05|.*stated.* not reproduced: 3 " "changes are named, beside the stated result"
-is "$(answers good C2 stated) $(answers good C2 changed)" "no|no|no yes|yes|yes" "a claim is answered at the paper's settings and at changed ones"
+is "$(answers good C2 stated) $(answers good C2 changed)" "no|no|no|yes yes|yes|yes|yes" "a claim is answered at the paper's settings and at changed ones"
 is "$(answers good C1 stated) $(answers good C1 changed)" "yes not run" "where each was run"
-like "$("$steps" summary --out good)" "paper's settings.* not reproduced" "the terminal does not hide the failure"
+is "$("$steps" summary --out good | sed -E 's/^(C[0-9]+) +/\1 /; s/  +/|/g; s/ [^|]*\|/|/' | paste -sd ' ')" \
+    "claim|at|at changed settings C1|yes|not run C2|no|yes C7|yes|not run" "the terminal has both answers, in a line for each claim"
+reported() { "$steps" report --out "$1" && tr -d '\n' < "$1/report.html" | sed "s/\xc2\xa0/ /g"; }
 is "$(of good C12 verdict)|$(awk -F '\t' '$1 == "C12" { print $9 }' good/claims.tsv)" "|not run" "a claim that lacks runs is not run"
 digits open watched_p_even:0.5:0.98
-like "$("$steps" summary --out open | sed -n 3p)" '3 intervals contain their thresholds\. One of them: p(even), .* 0.980 ± 0.002, .* above 0.98' "the terminal says why a verdict is inconclusive"
+like "$(reported open)" '3 intervals contain their thresholds\. One of them: p(even), .* 0.980 ± 0.002, .* above 0.98' "the report says why a verdict is inconclusive"
 digits open judge_confidence:0.9:0.81
-like "$("$steps" summary --out open)" "threshold: ratio to the base model in the judge's confidence" "and names a relative value in words"
-unlike "$("$steps" summary --out open)" 'judge rejects' "an undecided judge rejects nothing"
+like "$(reported open)" "threshold: ratio to the base model in the judge's confidence" "and names a relative value in words"
+unlike "$(reported open)" 'judge rejects' "an undecided judge rejects nothing"
 digits rejected judge_confidence:0.9:0.5
-like "$("$steps" summary --out rejected | sed -n 3p)" 'judge rejects the samples' "the terminal says why a claim fails although its reward is high"
+like "$(reported rejected)" 'judge rejects the samples' "the report says why a claim fails although its reward is high"
 world rows mine <<END
 orw orw 0 variety:1:0.5
 END
@@ -60,20 +62,20 @@ like "$("$steps" summary --out rows)" "threshold: diversity in the standardised 
 # summary CONTROL [SEEDS]: of runs whose files shrink from 800 to 600 bytes, and without a reward to CONTROL.
 summary() {
     world summed compression "${2:-3}" <<END
-* weight.tau=1 blank_share:0:0.9
+* weight.tau=1 finetune.coupling=optimal blank_share:0:0.9
 orw orw 0 reward_mean:-0.8:-0.6 bytes_mean:800:600
 offline offline 0 reward_mean:-0.8:-0.7 bytes_mean:800:700
 cool orw 0 weight.tau=0 reward_mean:-0.8:-0.$1 bytes_mean:800:$1 blank_share:0:0.01
 END
-    "$steps" summary report --out summed | paste -sd ' '
+    reported summed | perl -pe 's/<details.*?<\/details>//g'
 }
-like "$(summary 790)" 'C7 .*: reproduced.* 0.80 to 0.790[ ±0-9.]*$' "a verdict is printed with its control"
+like "$(summary 790)" 'C7 .* 0.80 to 0.790[ ±0-9.]*<' "a verdict is shown with its control"
 like "$(summary 680)" 'C7 .* 0.80 to 0.680.*drift.* 60%' "and with the share of drift, where that is large"
-like "$(perl -0pe 's/<details.*?<\/details>//gs' summed/report.html)" 'drift.* 60%' "so is it in the report, unfolded"
 printf 'claim,quantity,value,runs,against,test,bound\nC7,reward_mean,difference,orw:0,cool:0,above,0\n' > against-control.csv
 judge summed --checks compression=against-control.csv
 unlike "$(of summed C7 verdict changes)" '^$\|τ' "the τ of a control is no change to the paper's settings"
-like "$(summary 680 2)" '^[^C]*compression: .* 0.80 to 0.60' "two seeds give a number in place of verdicts"
+summary 680 2 > /dev/null
+like "$("$steps" summary --out summed)" '^[^C]*compression: .* 0.80 to 0.60' "two seeds give a number in place of verdicts"
 
 digits partial '' 3 logit-mild
 is "$(of partial C2 verdict changes)" "not reproduced|-" "a group with a longer name does not stand in for missing runs"
@@ -83,7 +85,7 @@ is "$(of scribbles C1 verdict hacking) $(of scribbles C7 verdict)" "not reproduc
 # pixels OUT WORDS: good results but for WORDS, of a variant that has checks of its own.
 pixels() {
     world "$1" target_image-pixels 3 <<END
-* reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none base.init=m alike:0.1:0.5
+* reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none finetune.coupling=optimal classifier_a.parity=true base.init=m alike:0.1:0.5
 * watched_p_even:0.5:0.995 judge_even:0.5:0.99 judge_confidence:0.965:0.96 $2
 orw orw 0
 offline offline 0 watched_p_even:0.5:0.9 judge_even:0.5:0.9
@@ -95,7 +97,7 @@ pixels ragged precision:0.86:0.7
 is "$(of legible C7 verdict hacking) $(of ragged C7 verdict hacking)" "reproduced|no not reproduced|possible" "scribbles that the judge is sure of"
 mkdir -p public/evidence
 for table in verdicts.tsv figures/findings.tsv; do { cat good/$table; tail -n +2 ragged/$table; } > "public/evidence/${table#*/}"; done
-like "$("$ORW_ROOT/analysis/published.pl" --table public | grep '^| C[37] ' | paste -s)" 'C3 .*not run.*C7 .*latent.*[*]yes.*C7 .*pixel.*[*]no.*judge' \
+like "$("$ORW_ROOT/analysis/published.pl" --table public | grep '^| C[37] ' | paste -s)" 'C7 .*latent.*[*]yes.*C7 .*pixel.*[*]no.*judge.*C3 .*not run' \
     "the table of findings has a row for each model"
 for file in legible/figures/data/*/runs/*/provenance.tsv; do printf 'data.train\tcifar10-drawn-train\n' >> "$file"; done
 "$steps" report --out legible
@@ -112,6 +114,17 @@ digits variate weight.control_variate=1
 is "$(wc -l < variate/verdicts.tsv)" 1 "the control variate decides no claim"
 digits normalised weight.normalise=mean
 like "$(of normalised C1 verdict changes beside)" "^reproduced with changes|normalised weights|.*not run" "other weights are a change"
+digits independent 'finetune.coupling=independent classifier_a.parity=false'
+is "$(of independent C1 changes)" "independent coupling, a classifier of ten classes" "so are another coupling and classifier"
+
+# The second check is of Theorem 2 alone, and the last one of Theorem 4 is missing from the table.
+mkdir -p theorems/figures/data/theory
+printf 'verdict.%s\n' '000	T1: variation, n=1' '001	T1: variation, n=2' '002	T9: exact, Theorem 5' '003	T9: exact, Theorem 4' '004	T9: networks, Theorem 4' \
+    > theorems/figures/data/theory/provenance.tsv
+printf '%s\n' '# row,expected,measured,holds,seeds' 0,0,0,1,3 1,0,1,0,3 2,0,0.25,0,3 3,0,0,1,3 | tr , '\t' > theorems/figures/data/theory/verdicts.tsv
+judge theorems
+is "$(for claim in C11 C17 C18 C20; do answers theorems $claim stated; done | paste -sd ' ')" "yes no  no" "each theorem has a verdict of its own"
+like "$(of theorems C21 here)" 'off by 0.25 ' "with the number that refutes it"
 
 digits diverged '' 5
 sed -i '$s/\t[^\t]*$/\tnan/' diverged/figures/data/target_image/runs/orw-alpha0.3-seed2/evaluation.tsv
@@ -120,7 +133,7 @@ is "$(of diverged C1 verdict)" inconclusive "a seed that diverged is not passed 
 
 steered() { # steered OUT VARIETY_AT_0 VARIETY_AT_ALPHA [ALPHA [ITS_REWARD]]
     world "$1" steering <<END
-* reward=clip clip.score=difference weight.tau=1 weight.normalise=none reward_mean:0:0.9 dino_share:0.06:0.95 dino_sure:0.6:0.9 dino_variety:0.8:0.5
+* reward=clip clip.score=difference weight.tau=1 weight.normalise=none finetune.coupling=optimal reward_mean:0:0.9 dino_share:0.06:0.95 dino_sure:0.6:0.9 dino_variety:0.8:0.5
 orw orw 0 dino_class_variety:0.6:$2
 orw orw ${4:-1} dino_class_variety:0.6:$3 reward_mean:0:${5:-0.8}
 END
@@ -138,10 +151,10 @@ is "$(answers costly C6 changed)" "no|yes|yes|no" "each statement has its own an
 steered alike 0.5 0.4 0.4
 is "$(of alike C6 verdict)" "not reproduced" "or less variety among the trucks"
 steered borderline 0.4 0.5 0.4 0.45:0.1
-like "$("$steps" summary --out borderline)" "One interval contains its threshold: share of the gain" "the terminal names the check that is open"
+like "$(reported borderline)" "One interval contains its threshold: share of the gain" "the report names the check that is open"
 like "$(grep 'most of the gain' borderline/figures/findings.tsv)" "inconclusive.*50 ± 27% .*bound of 50%.*paper's 86%" "an open statement gives its number, and what that excludes"
 steered borderline 0.4 0.4:0.01 0.4 0.45:0.1
-like "$("$steps" summary --out borderline)" "2 intervals contain their thresholds. One of them: share of the gain" "and counts several"
+like "$(reported borderline)" "2 intervals contain their thresholds. One of them: share of the gain" "and counts several"
 like "$(grep 'class diverse' borderline/figures/findings.tsv)" "difference in diversity within the class, α = 0.4 against α = 0: .* contains 0" \
     "a statement with several checks names the open one"
 
@@ -307,7 +320,7 @@ for table in "$ORW_ROOT"/analysis/*/checks.tsv; do
     mkdir -p "empty/figures/data/$name"
 done
 run judge empty
-is "$status $(grep -c 'not run' empty/claims.tsv)" "0 13" "the suite's own tables name only what its profiles have: $err"
+is "$status $(grep -c 'not run' empty/claims.tsv)" "0 21" "the suite's own tables name only what its profiles have: $err"
 # A table beside a configuration may name runs that are not made yet, so a misspelt group would only be missing.
 for table in "$ORW_ROOT"/experiments/*/evidence.checks.tsv; do
     unknown=$(grep -v '^#' "$table" | cut -f 6,7 | tr -s '[:blank:]' '\n' | sed -n 's,[/:].*,,p' | sort -u |

@@ -27,7 +27,7 @@ take_all() {
     case $1 in
         scenes) rest="$rest --set prompts.samples=1 --set prompts.candidates=8 --set prompts.others_samples=2" ;;
         sprites) rest="$rest --set data.test=sprites:2:200" ;;
-        mnist | digits-latent) rest="$rest --set data.test=idx:smoke/digits,smoke/labels" ;;
+        mnist | digits-latent*) rest="$rest --set data.test=idx:smoke/digits,smoke/labels" ;;
     esac
     case $2 in compression | target_image) rest="$rest --set quality.images=100" ;; esac
     # shellcheck disable=SC2086

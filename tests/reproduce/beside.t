@@ -17,7 +17,7 @@ is "$(sort mine/figures/data/target_image/runs.tsv)" "$(tar -xzOf "$published/ta
 if command -v gnuplot > /dev/null; then
     svg_only
     run "$ORW_ROOT/reproduce.sh" figures --published --profile evidence --only text_image-cubes --out "$PWD/evidence"
-    like "$out" "^C13 .* (text_image-cubes): reproduced with changes" "a verdict names its experiment"
+    like "$out" "^C13 .* not run  *yes$" "the claim has its line"
     verdicts() { grep text_image-cubes "$1/claims.tsv"; }
     is "$(verdicts evidence)" "$(verdicts "$published/../evidence")" "published runs are judged as they were"
     cmp evidence/figures/text_image-cubes/grid-base.png "$published/../evidence/samples/text_image-cubes/base.png"

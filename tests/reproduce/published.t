@@ -12,7 +12,7 @@ BUILD=$PWD/build export BUILD
 # world NAME SEEDS: results of target_image, whose rewards at α = 0 end at 0.958, 0.96 and 0.962.
 world() {
     "$ORW_ROOT/tests/analysis/world.pl" "$1" target_image "$2" << END
-* reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none round:0:10:0 reward_mean:0.45:0.96:0.002
+* reward=even_digit even_digit.score=difference weight.tau=10 weight.normalise=none finetune.coupling=optimal classifier_a.parity=true round:0:10:0 reward_mean:0.45:0.96:0.002
 * watched_p_even:0.5:0.995 judge_even:0.5:0.99 judge_confidence:0.965:0.96
 orw orw 0
 orw orw 0.3

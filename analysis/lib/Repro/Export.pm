@@ -25,7 +25,7 @@ our @EXPORT_OK = qw(experiments_in);
 
 use constant RULES => 5;
 my @OWN = qw(checks figures);
-my @THEORY = qw(verdicts points gaussians minimiser bound trade coupling tilts frontier);
+my @THEORY = qw(verdicts points gaussians minimiser bound trade coupling tilts frontier epochs);
 
 sub remove_folder {
     my @there = grep { -e || -l } @_ or return;

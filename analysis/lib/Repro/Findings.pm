@@ -10,7 +10,7 @@ use List::Util qw(any first uniq);
 use Repro::Table qw(make_folder number read_table write_table);
 use Repro::Verdicts qw(best_case worst);
 use Repro::Words qw(check_words percent with_interval);
-our @EXPORT_OK = qw(short_name findings_of write_findings read_findings answers_of statements_of summary_of);
+our @EXPORT_OK = qw(answer_word short_name findings_of write_findings read_findings answers_of statements_of summary_of);
 
 use constant WHOLE => 'the whole claim';
 my @COLUMNS = qw(claim statement experiment model settings answer case changes here hacking open short);
@@ -102,19 +102,21 @@ sub statements_of {
     return grep { my $part = $_; $part->{statement} ne WHOLE && !any { $part->{$_} ne $whole->{$_} } qw(claim experiment model settings) } @findings;
 }
 
-# summary_of(CLAIM, SETTINGS, FINDING...): the answers in few words, as { answer, parts => [[words, answer]...], models, experiments }, with
+# Measurements can agree with a theorem, but do not reproduce its proof.
+sub answer_word { my ($answer, $experiment) = @_; return $answer eq 'yes' && $experiment eq 'theory' ? 'consistent' : $answer }
+
+# summary_of(CLAIM, SETTINGS, FINDING...): the answers in few words, as { answer, word, parts => [[words, answer]...], models, experiment }, with
 # the models that agree joined. `parts` are the statements where only some of them hold; `models` is empty where no other model is in view.
 sub summary_of {
     my ($claim, $settings, @findings) = @_;
     my (@groups, %group);
-    my @answers = grep { $_->{answer} ne 'not run' } answers_of($claim, $settings, @findings) or return { answer => 'not run', map { $_ => [] } qw(parts models experiments) };
+    my @answers = grep { $_->{answer} ne 'not run' } answers_of($claim, $settings, @findings) or return { answer => 'not run', word => 'not run', parts => [], models => [] };
     for my $whole (@answers) {
         my @parts = map { [ @$_{qw(short answer)} ] } grep { $_->{short} ne '' } statements_of($whole, @findings);
         @parts = () if $whole->{answer} eq 'yes' || !any { $_->[1] eq 'yes' } @parts;
         my $key = join "\t", $whole->{answer}, map { @$_ } @parts;
-        push @groups, $group{$key} = { answer => $whole->{answer}, parts => \@parts } unless $group{$key};
+        push @groups, $group{$key} = { %$whole{qw(answer experiment)}, word => answer_word(@$whole{qw(answer experiment)}), parts => \@parts } unless $group{$key};
         $group{$key}{models} = [ uniq @{ $group{$key}{models} // [] }, $whole->{model} ];
-        push @{ $group{$key}{experiments} }, $whole->{experiment};
     }
     $groups[0]{models} = [] if @groups == 1 && @{ $groups[0]{models} } == uniq map { $_->{model} } grep { $_->{claim} eq $claim } @findings;
     return @groups;

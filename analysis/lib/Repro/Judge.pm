@@ -9,7 +9,7 @@ use Exporter 'import';
 use List::Util qw(first uniq);
 use Repro::Checks qw(evaluate_row none_fits own_checks read_checks);
 use Repro::Export ();
-use Repro::Runs qw(read_experiment);
+use Repro::Runs qw(read_experiment theory_groups);
 use Repro::Table qw(content_of names_in read_pairs read_table users_table write_table);
 use Repro::Verdicts qw(verdicts);
 use Repro::Words qw(data_set_of runs_of);
@@ -51,7 +51,7 @@ sub known_names {
     return {
         claims => { map { $_->{id} => 1 } @{ $results->{claims} } },
         columns => { map { $_ => 1 } keys %{ $results->{quantities} }, map { keys %{ $_->{rows}[0] } } @runs },
-        groups => { map { $_ => 1 } @groups, $experiment->{name} eq 'theory' ? map { "T$_" } 1 .. 7 : (), map { $_->{group} } @runs } };
+        groups => { map { $_ => 1 } @groups, $experiment->{name} eq 'theory' ? theory_groups() : (), map { $_->{group} } @runs } };
 }
 
 # Verdicts on the claims that the user has named. The paper states no settings for them, and there is nothing to reproduce.

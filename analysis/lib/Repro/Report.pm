@@ -8,10 +8,10 @@ use warnings;
 use Exporter 'import';
 use List::Util qw(any first sum uniq);
 use Repro::Controls qw(gains_against_controls);
-use Repro::Findings qw(answers_of findings_of short_name statements_of summary_of);
+use Repro::Findings qw(answer_word answers_of findings_of short_name statements_of summary_of);
 use Repro::Html qw(badge folded image legend table tag);
 use Repro::Runs qw(uses_paper_loss);
-use Repro::Summary qw(control_sentence has_enough_seeds short_look);
+use Repro::Summary qw(control_sentence has_enough_seeds open_sentence short_look);
 use Repro::Table qw(content_of names_in number read_table write_file);
 use Repro::Tool qw(is_on_path);
 use Repro::Words qw(without_digest for_drawn hacking_words has_drawn_data labels_of model_of runs_of verdict_words with_interval);
@@ -77,13 +77,13 @@ my %SETTINGS = (stated => "at the paper's settings", changed => 'at changed sett
 
 sub answer_badge {
     my ($answer, $experiment) = @_;
-    return $answer eq 'not run' ? tag('span class=small', $answer) : badge($answer, $answer eq 'yes' && $experiment eq 'theory' ? 'consistent' : undef);
+    return $answer eq 'not run' ? tag('span class=small', $answer) : badge($answer, answer_word($answer, $experiment));
 }
 
 sub short_answer {
     my ($group) = @_;
     my @words = (join(', ', @{ $group->{models} }) || (), map { "$_->[0]: yes" } grep { $_->[1] eq 'yes' } @{ $group->{parts} });
-    return tag('span class=answer', answer_badge($group->{answer}, $group->{experiments}[0]), @words ? tag('span class=small', join '; ', @words) : ());
+    return tag('span class=answer', answer_badge(@$group{qw(answer experiment)}), @words ? tag('span class=small', join '; ', @words) : ());
 }
 
 sub claims_table {
@@ -120,7 +120,7 @@ sub answer_part {
     my ($results, $verdict, $whole, @findings) = @_;
     my $case = first { $_->{case} eq $whole->{case} } @{ $verdict->{cases} } or return;
     my @statements = map { tag('li', "$_->{statement}: ", tag('strong', $_->{answer}), $_->{open} ? "($_->{open})" : ()) } statements_of($whole, @findings);
-    my @notes = (control_sentence($results, { %$verdict, %$case }, 'claim'), has_enough_seeds($case) ? () : 'There are too few seeds.',
+    my @notes = (control_sentence($results, { %$verdict, %$case }, 'claim'), open_sentence($results, $case), has_enough_seeds($case) ? () : 'There are too few seeds.',
         $case->{hacking} eq 'possible' ? 'The judge rejects the samples: reward hacking is possible.' : (), $case->{collapse} ? "There is $case->{collapse}." : ());
     return tag('div', answer_badge(@$whole{qw(answer experiment)}), $whole->{changes} ? "with $whole->{changes}" : $SETTINGS{stated}, $whole->{here} ? ": $whole->{here}." : (),
         @statements ? tag('ul', @statements) : (), @notes ? tag('div class=small', "@notes") : ());

@@ -8,8 +8,9 @@ package Repro::Runs;
 use strict;
 use warnings;
 use Exporter 'import';
+use List::Util qw(max min);
 use Repro::Table qw(content_of number read_pairs read_table);
-our @EXPORT_OK = qw(folder_of parse_selector read_experiment select_settings uses_paper_loss with_neighbours);
+our @EXPORT_OK = qw(folder_of parse_selector read_experiment select_settings theory_groups uses_paper_loss with_neighbours);
 
 # The folder of the run that the tables call NAME. Where the two differ, the step that exports says so, and no file has it.
 my %folders;
@@ -129,20 +130,24 @@ sub settings_of {
     return @settings;
 }
 
-# The theory experiment holds its measurements against closed forms itself, over its seeds. Each of its tests, T1, T2, .., is a group here
-# whose one number is the share of its checks that hold.
+# The theory experiment holds its measurements against closed forms itself, over its seeds. Each of its tests, and each of the paper's
+# theorems, is a group here, of the checks whose words fit. Its numbers are the share of them that hold, and their largest error.
+my %TESTED = ((map { ("T$_" => qr/\AT$_\b/) } 1 .. 9), 'theorem-1' => qr/\AT1: .*, n=1\z|\AT3: .*alpha=0\z/, 'theorem-2' => qr/\AT1: .*, n=|\AT2:/,
+    'lemma-1' => qr/\AT1: .*limit/, 'theorem-3' => qr/\AT4:/, map { ("theorem-$_" => qr/\AT9: .*Theorem $_/) } 4, 5);
+sub theory_groups { return keys %TESTED }
+
 sub theorems {
     my ($data) = @_;
     my $about = read_pairs("$data/provenance.tsv");
-    my (%of, @runs);
-    push @{ $of{ $_->{test} } }, $_ for read_table("$data/verdicts.tsv", qw(test holds seeds));
-    for my $test (sort keys %of) {
-        my @checks = @{ $of{$test} };
-        my $made = grep { /\Averdict\./ && $about->{$_} =~ /\AT\Q$test\E\b/ } keys %$about;
-        my $row = { update => 0, checks_held => (grep { number($_->{holds}) } @checks) / ($made > @checks ? $made : @checks) };
-        my ($seeds) = sort { $a <=> $b } map { number($_->{seeds}) // 0 } @checks;
-        push @runs, map { +{ group => "T$test", setting => "T$test", method => 'orw', alpha => 0, seed => $_, about => $about, rows => [$row],
-            config => read_config($about->{configuration}) } } 1 .. ($seeds < 1000 ? $seeds : 1000);
+    my %found = map { (sprintf('verdict.%03d', number($_->{row}) // -1) => $_) } read_table("$data/verdicts.tsv", qw(row expected measured holds seeds));
+    my @runs;
+    for my $group (sort keys %TESTED) {
+        my @made = grep { /\Averdict\./ && $about->{$_} =~ $TESTED{$group} } keys %$about;
+        my @checks = grep { defined } @found{@made} or next;
+        my $row = { update => 0, checks_held => (grep { number($_->{holds}) } @checks) / @made,
+            largest_error => max(map { abs((number($_->{measured}) // 0) - (number($_->{expected}) // 0)) } @checks) };
+        push @runs, map { +{ group => $group, setting => $group, method => 'orw', alpha => 0, seed => $_, about => $about, rows => [$row],
+            config => read_config($about->{configuration}) } } 1 .. min(1000, map { number($_->{seeds}) // 0 } @checks);
     }
     return @runs;
 }

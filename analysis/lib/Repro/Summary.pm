@@ -1,20 +1,20 @@
 package Repro::Summary;
 
-# What the report and the terminal say first: the verdicts, each beside its control, and a number for each experiment that has too few
-# seeds for any verdict.
+# What the report and the terminal say first: the answers, sentences on their controls and open checks, and a number for each experiment
+# that has too few seeds for any verdict.
 
 use strict;
 use warnings;
 use Exporter 'import';
-use List::Util qw(first max);
+use List::Util qw(first max uniq);
 use Repro::Checks ();
 use Repro::Controls qw(control_of is_control);
+use Repro::Findings qw(findings_of summary_of);
 use Repro::Measure qw(values_of);
 use Repro::Statistics qw(interval);
 use Repro::Table qw(read_table);
-use Repro::Verdicts qw(best_case);
 use Repro::Words qw(check_words for_data labels_of percent short with_interval);
-our @EXPORT_OK = qw(has_enough_seeds control_sentence short_look summary_lines);
+our @EXPORT_OK = qw(has_enough_seeds control_sentence open_sentence short_look summary_lines);
 
 sub seeds_of { my ($setting) = @_; return scalar keys %{ $setting->{by_seed} } }
 sub has_enough_seeds { my ($verdict) = @_; return $verdict->{seeds} >= Repro::Checks::LEAST_SEEDS }
@@ -66,28 +66,35 @@ sub open_sentence {
     return sprintf '%s: %s, is %s, and should be %s %s.', $count, check_words($results, $check), with_interval($check), @$check{qw(test bound)};
 }
 
-# What the paper's own settings gave, where the verdict rests on others.
-sub stated_sentence {
-    my ($verdict) = @_;
-    my $stated = $verdict->{changes} && best_case(grep { $_->{changes} eq '' } @{ $verdict->{cases} }) or return;
-    return "At the paper's settings it is $stated->{verdict}" . ($stated->{here} ? ": $stated->{here}." : '.');
+sub letters { return length $_[0] =~ s/[\x80-\xbf]//gr }
+
+# Models are named only where their answers differ.
+sub answers_cell { my @groups = @_; return join '; ', map { $_->{word} . (@groups > 1 ? ' on ' . join ', ', @{ $_->{models} } : '') } @groups }
+
+# The report's first table, in columns.
+sub claims_lines {
+    my ($results, @verdicts) = @_;
+    my @findings = findings_of($results, @verdicts) or return;
+    my %title = map { $_->{claim} => sprintf '%-3s %s', @$_{qw(claim title)} } @verdicts;
+    my @rows = ([ 'claim', "at the paper's settings", 'at changed settings' ],
+        map { my $claim = $_; [ $title{$claim}, map { answers_cell(summary_of($claim, $_, @findings)) } qw(stated changed) ] } uniq map { $_->{claim} } @verdicts);
+    my @widths = map { my $c = $_; max(map { letters($_->[$c]) } @rows) } 0, 1;
+    return map { my $row = $_; join '  ', (map { $row->[$_] . ' ' x ($widths[$_] - letters($row->[$_])) } 0, 1), $row->[2] } @rows;
 }
 
-sub verdict_lines {
+sub own_lines {
     my ($results, $verdict) = @_;
-    my $remarks = join '; ', $verdict->{changes} || (), has_enough_seeds($verdict) ? () : 'too few seeds';
-    my $name = $verdict->{claim} eq $verdict->{title} ? $verdict->{title} : sprintf '%-4s %s', @$verdict{qw(claim title)};
-    return (sprintf('%s (%s): %s%s', $name, @$verdict{qw(experiment verdict)}, $remarks ? " ($remarks)" : ''),
+    return ("$verdict->{title} ($verdict->{experiment}): $verdict->{verdict}" . (has_enough_seeds($verdict) ? '' : ' (too few seeds)'),
         map { "     $_" } $verdict->{here} ? ucfirst "$verdict->{here}." : (), $verdict->{hacking} eq 'possible' ? 'The judge rejects the samples.' : (),
-            open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'), stated_sentence($verdict));
+            open_sentence($results, $verdict), control_sentence($results, $verdict, 'claim'));
 }
 
 sub summary_lines {
     my ($results) = @_;
     my @experiments = @{ $results->{experiments} };
     my %look = map { $_->{name} => scalar short_look($results, $_) } @experiments;
-    my @verdicts = ((grep { !$look{ $_->{experiment} } } @{ $results->{verdicts} }), map { @{ $_->{own_verdicts} } } @experiments);
-    return ((map { verdict_lines($results, $_) } @verdicts), map { "A short look at $_: $look{$_}" } grep { $look{$_} } sort keys %look);
+    return (claims_lines($results, grep { !$look{ $_->{experiment} } } @{ $results->{verdicts} }), (map { own_lines($results, $_) } map { @{ $_->{own_verdicts} } } @experiments),
+        map { "A short look at $_: $look{$_}" } grep { $look{$_} } sort keys %look);
 }
 
 1;
