@@ -28,12 +28,12 @@ bool orw_key_decides_run(const orw_config *config, const char *key) {
             (strcmp(key, "finetune.on_nan") == 0 && strcmp(orw_config_raw(config, key), "worst") == 0));
 }
 
-/* Is the change "KEY = 1, now 2" one of the run's length that leaves the learning rate of earlier rounds alone? */
+/* Is the change "KEY = 1, now 2" one of the run's length that leaves earlier rounds as they were? */
 static bool only_extends(const orw_loop_settings *settings, const char *key, const char *change) {
     const double decay = settings->decay_rounds;
     double before = 0, now = 0;
     if (!orw_is_choice("finetune.rounds|finetune.calls", key)) return false;
-    if (settings->final_share >= 1) return true;
+    if (settings->final_share >= 1 && settings->weight.base_ess == 0) return true;
     sscanf(change, " finetune.rounds = %lf, now %lf", &before, &now);
     return decay > 0 && before >= decay && now >= decay;
 }

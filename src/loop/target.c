@@ -172,13 +172,16 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
 
 /* ---------------------------------------------------------------- rest ------------------------------------------ */
 
-/* A run that ended at a high learning rate would keep the optimiser's noise, so the decay comes first. */
+/* A run that ended at a high learning rate would keep the optimiser's noise, so the decay comes first, and with
+ * it the rounds on the base model's samples, which never improve. */
 bool orw_target_is_at_rest(const orw_finetune_state *state) {
     const double progress = 0.05; /* of the share of comparisons that are still lost */
     const orw_table *metrics = state->metrics;
     const int patience = state->settings.patience;
     if (!state->base_rewards || patience == 0) return false;
-    if (state->round < MAX(2L * patience, state->settings.decay_rounds)) return false;
+    const bool scheduled = state->settings.final_share < 1 || state->settings.weight.base_ess > 0;
+    if (state->round < MAX(2L * patience, scheduled ? orw_cosine_rounds(state) : state->settings.decay_rounds))
+        return false;
     const double now = recent_mean(metrics, "win_rate", 0, patience);
     const double before = recent_mean(metrics, "win_rate", patience, patience);
     return recent_mean(metrics, "short", 0, patience) < 0.5 && now - before < progress * (1 - before);

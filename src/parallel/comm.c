@@ -32,7 +32,7 @@ enum {
     CHUNK = 1 << 30 /* bytes per broadcast: MPI counts are ints */
 };
 /* Seconds that a failing rank waits for the others to arrive at the end: longer than they may need to stop a reward's
- * program, twice the `patience` of src/reward/child.c. */
+ * program, twice the time that it is given to end. */
 static const double patience = 15;
 
 /* Where launcher and library are different MPIs, every process believes that it is alone, and all would do the same

@@ -45,6 +45,8 @@ on_base() { tune --set weight.best_of=4 --set weight.base_samples=40 --set weigh
 run on_base --out base --set weight.base_ess=0.05
 is "$(column base metrics alpha)" "0 0 0 0 0.1" "the base model's samples that reach the target need no alpha"
 is "$(column base metrics reward_mean | cut -d ' ' -f 3)" "$(column whole metrics reward_mean | cut -d ' ' -f 3)" "and the run stays with them, but for its last quarter"
+run on_base --out patient --set weight.base_ess=0.05 --set finetune.patience=1 --set finetune.rounds=12
+is "$(column patient metrics round | wc -w)" 12 "which never improve, and so do not count as rest"
 run on_base --out beyond --set weight.base_ess=0.9
 is "$(column beyond metrics alpha)" "0 0 0.1 0.1 0.1" "where they fall short, it learns from its own"
 

@@ -126,4 +126,7 @@ migrated rules.txt '' report.rules-1 "release 0.1.0"
 migrated own-files.txt finetune/mine.svg report.rules-5 "figures of a figures.sh"
 run "$orw" report whole --quiet
 is "$status $err $(echo whole/report.rules-* | wc -w) $(grep -c '<h1>' whole/report.html)" "0  4 1" "today's report stays where it is"
+rm -r whole/figures && printf '# claim\tquantity\nC1\tp_even\n' > whole/claims.tsv
+run env ORW="$orw" "$ORW_ROOT/analysis/steps.pl" export report --out whole
+like "$status $err" "^0 warning: .*/whole/report.rules-1" "an old report that has lost its figures is moved aside too"
 done_testing

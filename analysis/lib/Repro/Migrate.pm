@@ -16,11 +16,17 @@ sub rules_of {
     return -f "$data/runs.tsv" || -f "$data/verdicts.tsv" ? 1 : ();
 }
 
+# Of a report that was copied without its figures. The column `rules` is the 17th, and 0.1.0 has none.
+sub rules_of_claims {
+    my ($row) = -f $_[0] ? content_of($_[0]) =~ /^([^#].*)/m : ();
+    return $row && (((split /\t/, $row)[16] // 1) =~ /([0-9]+)/)[0];
+}
+
 # Into OUT/report.rules-N. The figures go last, since they tell that something is left to move.
 sub migrate_earlier_report {
     my ($out) = @_;
     my @data = map { "$out/figures/data/$_" } names_in("$out/figures/data");
-    my $rules = min(map { rules_of($_) } @data) // return;
+    my $rules = min(map { rules_of($_) } @data) // rules_of_claims("$out/claims.tsv") // return;
     return if $rules >= Repro::Export::RULES && !any { -s "$_/own-files.txt" } @data;
     my $to = first { !-e "$_/figures" } map { "$out/report.rules-$rules$_" } '', map { "-$_" } 2 .. 1 + names_in($out);
     make_folder($to);

@@ -1,4 +1,4 @@
-"""Finds the user's files that a reward reads, and notes their digests in the experiment's rewards.txt (src/reward/versions.c)."""
+"""Finds the user's files that a reward reads, and notes their digests in the experiment's rewards.txt (src/reward/scores/versions.c)."""
 from __future__ import annotations
 
 import contextlib
