@@ -7,7 +7,7 @@ ln -s "$ORW_ROOT/examples" examples
 orw=$BUILD/bin/orw
 small='--set parallel.shards=4 --set finetune.batch=32 --set finetune.minibatch=16 --set evaluate.count=32 --set solver.steps=2 --set finetune.final_share=1'
 untargeted=$small small="$small --best-of 20 --set finetune.target_distance=0.32"
-readme() { sh -c "$(grep "^build/bin/orw tune $1" "$ORW_ROOT/README.md") $2"; }
+readme() { sh -c "$(cat "$ORW_ROOT/README.md" "$ORW_ROOT/docs/tune.md" | grep -m 1 "^build/bin/orw tune $1") $2"; }
 policy() { "$orw" info "$1" | grep 'parameters@xxh64' || echo "none in $1"; }
 summary() { sed -n "s/^$1  *//p" tap.out; }
 cat > mine.py << 'END'

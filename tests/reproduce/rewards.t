@@ -1,4 +1,4 @@
-# rewards.t - every command of "Your own reward" in README.md and of docs/rewards.md, as it stands there.
+# rewards.t - every command of docs/rewards.md, as it stands there.
 . "$ORW_ROOT/tests/tap.sh"
 export OMPI_ALLOW_RUN_AS_ROOT=1 OMPI_ALLOW_RUN_AS_ROOT_CONFIRM=1
 needs cc
@@ -8,18 +8,14 @@ for name in examples include data scripts; do ln -s "$ORW_ROOT/$name" "$name"; d
 mkdir -p experiments/target_image
 sed 's/^rounds = 4/rounds = 2/; s/^steps = 4/steps = 1/' "$("$ORW_ROOT/tests/smoke" smoke tiny)" > experiments/target_image/smoke.conf
 ln -s "$BUILD" build
-sed -n '/^## Your own reward/,/^## /p' "$ORW_ROOT/README.md" > section
 sed '/^## A text as reward/,/^## /d; /^### A pretrained network/,/^## /d' "$ORW_ROOT/docs/rewards.md" > rewards.md # checked by tests/texts/example.t, and below
-for page in section rewards.md; do
-    awk '/^```/ { inside = /^```sh/; next } inside && NF' "$page" > commands
-    [ "$(wc -l < commands)" -ge 2 ]
-    report $? "$(basename "$page") has commands"
-    while read -r line; do
-        case $line in *'orw tune '*) continue ;; esac # cli/tune.t runs these
-        run sh -c "$line"
-        is "$status" 0 "$line" || tap_show stderr "$err"
-    done < commands
-done
+awk '/^```/ { inside = /^```sh/; next } inside && NF' rewards.md > commands
+[ "$(wc -l < commands)" -ge 2 ]
+report $? "the page has commands"
+while read -r line; do
+    run sh -c "$line"
+    is "$status" 0 "$line" || tap_show stderr "$err"
+done < commands
 run build/bin/orw export results/mine/target_image/runs/orw-alpha0-seed1/run.h5 evaluation
 like "$(head -n 1 tap.out)" "part_even_digit.part_bright.watched_jpeg_size.watched_jpeg_size_sd" "the columns that the page names are there"
 like "$out" "suspect" "and suspect"
