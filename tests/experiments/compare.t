@@ -34,7 +34,7 @@ if command -v gnuplot > /dev/null; then
     sed -n '/^| in `results/,/^$/s/^| `\([^`]*\)`.*/\1/p' "$ORW_ROOT/docs/compare.md" > files
     while read -r file; do exists "results/compare/$file" "$file is there"; done < files
     is "$(grep -oiE '>(capped|orw|raft|nft)<' results/compare/figures/compare/frontier.svg | sort -uf | wc -l)" 4 "the figure has the four methods"
-    is "$(grep -vc '^#' results/compare/figures/data/compare/results.dat)" 9 "the table has the base model, and each method at each α"
+    is "$(grep -ciE '^(capped|orw|raft|nft)' results/compare/figures/compare/final_values.tsv)" 8 "the table has each of them at each α"
 else
     skip "gnuplot is not installed"
 fi
