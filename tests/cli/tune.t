@@ -30,7 +30,7 @@ for file in policy.h5 samples.h5 before-after.png tune.conf; do exists "results/
 like "$(tr -d '\n' < results/mine/report.html)" "<h1>digits-latent, .*minimise mine.py</h1>.\{0,99\}mean reward</dt><dd>$(summary 'mean reward')<" \
     "the report names model and reward, and begins with the summary"
 if command -v gnuplot > /dev/null; then
-    like "$(grep -o '.\{9\}α from 0.02' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
+    like "$(grep -o '.\{9\}α from 0.05' results/mine/report.html)" "adaptive" "and the report, which does not pass the first α off as fixed"
     is "$(grep -vc '^#' results/mine/figures/data/tune/reward_vs_update.1.dat)" 13 "its curve has every round between the two evaluations"
 fi
 is "$(summary 'reward calls') $(wc -l < calls)" "at most 520 484" "every call is counted, and another round would exceed the budget"
