@@ -7,4 +7,4 @@
 
 const char orw_default_mark[] = "default";
 
-const orw_option orw_former_defaults[] = {{.key = NULL}};
+const orw_option orw_former_defaults[] = {ORW_FORMER_DEFAULT("model.precision", "f32", 1), {.key = NULL}};

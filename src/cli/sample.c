@@ -46,7 +46,7 @@ static const char usage[] =
     "  --prompts FILE  of orw import-prompts, for a Stable Diffusion 3: --label L is its prompt number L, from 0,\n"
     "                  --prompt one of its texts\n" ORW_CLI_WORDS_USAGE
     "  --decoder FILE  latents become images: the decoder that orw import found beside the model\n"
-    "  --precision P   of its products' operands: auto, f32, int16 or bf16 (default f32)\n"
+    "  --precision P   of its products' operands: auto, f32, int16 or bf16 (default auto)\n"
     "  --base FILE     the model that a file of adapters belongs to, where it is no longer where that file says\n"
     "  --flow FILE.py  the PyTorch model, or pipeline's folder, that a policy has the tuned weights of; it may also\n"
     "                  stand for MODEL.h5\n"
@@ -285,7 +285,7 @@ static orw_status find_place(const char *to, const char *input, char place[ORW_O
 }
 
 int orw_cli_sample(int argc, char **argv) {
-    request asked = {.precision = "f32", .count = 64, .label = EACH_LABEL};
+    request asked = {.precision = "auto", .count = 64, .label = EACH_LABEL};
     const orw_cli_option options[] = {{"--count", ORW_CLI_INT, &asked.count, 1, 1 << 24},
                                       {"--seed", ORW_CLI_INT, &asked.seed, 0, INT_MAX},
                                       {"--solver", ORW_CLI_TEXT, &asked.solver, 0, 0},

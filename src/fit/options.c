@@ -14,7 +14,7 @@ const orw_option orw_train_options[] = {
     {"checkpoint.rounds", ORW_INT, "rounds", "10", 1, 1e9, NULL, "checkpoint interval of fine-tuning", ORW_INCIDENTAL},
     {"checkpoint.keep", ORW_BOOL, "", "false", 0, 0, NULL,
      "keep a finished run's last checkpoint as state.h5, so that --extend can add rounds", ORW_INCIDENTAL},
-    {"model.precision", ORW_CHOICE, "", "f32", 0, 0, "auto|f32|int16|bf16",
+    {"model.precision", ORW_CHOICE, "", "auto", 0, 0, "auto|f32|int16|bf16",
      "what operands of the flow's products are rounded to; weights and results stay float32. int16 also holds for the "
      "reward clip and the metric dino; auto is int16 where the CPU is faster in it, otherwise f32",
      ORW_STAGE_BASE "|" ORW_STAGE_EVALUATE},
