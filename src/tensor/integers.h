@@ -40,6 +40,7 @@ struct orw_integer_product {
     bool add;
     float *c;
     size_t c_row, c_block;
+    struct orw_matrix coming; /* plain rows that are rounded next, to be prefetched meanwhile; may have none */
 };
 
 #endif

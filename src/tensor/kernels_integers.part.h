@@ -32,6 +32,10 @@ INLINE vector load_matrix(const bool HALF, const void *x, size_t at, int count) 
     return load_half(some);
 }
 
+INLINE void prefetch_number(const struct orw_matrix *m, size_t at) {
+    prefetch(m->x, m->half ? at / 2 : at);
+}
+
 /* The two vectors of a row that make one of pairs, from column c on. WHOLE: both exist. */
 INLINE void load_partners(const bool HALF, const bool WHOLE, const struct orw_matrix *m, size_t at, int c,
                           vector v[2]) {
@@ -67,6 +71,8 @@ INLINE void round_rows_of(const bool HALF, const bool WHOLE, const struct orw_ma
                 UNROLL(4) for (int j = 0; j < ORW_BLOCK; j += WIDTH) {
                     load_partners(HALF, WHOLE, &m, at + (size_t)j, c + j, v);
                     store_pairs(to + j, v[0], v[1], factor);
+                    prefetch_number(&m, at + WIDTH * m.row);
+                    if (!HALF) prefetch_number(&m, at + WIDTH * m.row + m.block);
                 }
         }
     }
@@ -184,8 +190,9 @@ static void winograd_round_weights(const struct orw_weight_block *w, int32_t *pa
                     else
                         memset(u[part], 0, sizeof u[part]);
                 UNROLL(6)
-                for (size_t i = 0; i < ORW_NUMBERS; i++) store_pairs(
-                    pairs + i * step + c, load(u[0] + i * WIDTH), load(u[1] + i * WIDTH), load(factor + i * PANEL + c));
+                for (size_t i = 0; i < ORW_NUMBERS; i++)
+                    store_pairs(pairs + i * step + c, load(u[0] + i * WIDTH), load(u[1] + i * WIDTH),
+                                load(factor + i * PANEL + c));
             }
     }
 }
@@ -281,12 +288,21 @@ EACH_PIECE(DEFINE_PIECE)
 static void (*const integer_pieces[2][PANEL_VECTORS][PIECE_ROWS])(const struct integer_piece *) = {EACH_PIECE(LIST_PIECE)};
 /* clang-format on */
 
+/* Some rows from *row on. */
+INLINE void prefetch_rows(const struct orw_matrix *m, int count, int *row) {
+    const int line = m->half ? 2 * ORW_BLOCK : ORW_BLOCK;
+    for (; count > 0 && *row < m->rows; count--, ++*row)
+        for (int c = 0; c < m->columns; c += line) prefetch_number(m, (size_t)*row * m->row + (size_t)c);
+}
+
 /* A panel stays in a near cache while all rows meet it, and they share the prefetching of the next. */
 static void multiply_integers(const struct orw_integer_product *p) {
     const bool across = p->a_row == 0;
     const int together = across ? ORW_BLOCK : p->rows, all = (p->rows + PIECE_ROWS - 1) / PIECE_ROWS;
     const size_t pairs = (size_t)p->pairs;
     struct integer_piece piece = {*p, across ? ORW_BLOCK : 1, 0, (size_t)smaller(ORW_BLOCK, (PANEL + all - 1) / all)};
+    const int share = (p->coming.rows + all - 1) / all;
+    int fetched = 0;
     if (across) piece.p.a_row = 1;
     for (int n = 0; n < p->columns; n += PANEL) {
         piece.p.columns = smaller(PANEL, p->columns - n);
@@ -301,6 +317,7 @@ static void multiply_integers(const struct orw_integer_product *p) {
                 piece.p.a = p->a + (size_t)first * pairs + (size_t)(row - first) * piece.p.a_row;
                 piece.p.a_scales = p->a_scales + (size_t)row * p->a_scale_step;
                 piece.p.c = p->c + (size_t)row * p->c_row + vector_at(p->c_block, n / WIDTH);
+                prefetch_rows(&p->coming, share, &fetched);
                 integer_pieces[HAS_VNNI][(piece.p.columns - 1) / WIDTH][rows - 1](&piece);
                 piece.ahead += piece.ahead_step * pairs;
             }

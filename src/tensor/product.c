@@ -10,7 +10,7 @@
 
 enum { LEAST_ROWS = 16, LEAST_WEIGHTS = 1 << 20, ROWS = 512, MOST_BLOCK = 1 << 16 };
 
-enum { INTEGER_DEPTH = 256 }; /* summed numbers that share a scale */
+enum { INTEGER_DEPTH = 512 }; /* summed numbers that share a scale */
 
 /* Rows are an image's own: like all that decides how sums are made, it does not depend on the number of images. */
 bool orw_linear_suits_product(const orw_tape *tape, const orw_tensor *x, int outputs) {
@@ -106,6 +106,14 @@ static struct orw_matrix part_of(const float *x, const uint16_t *half, int step,
         half ? (const void *)(half + at) : x + at, half != NULL, (size_t)step, ORW_BLOCK, rows, columns};
 }
 
+/* The panel of b from column n on; past the last column it is empty. */
+static struct orw_matrix right_panel(const struct product *p, int k, int summed, int n) {
+    const int columns = smaller(orw_kernels()->panel, p->columns - n);
+    if (columns <= 0) return (struct orw_matrix){0};
+    return p->b_across ? part_of(p->b, p->half, p->summed, n, columns, k, summed)
+                       : part_of(p->b, p->half, p->columns, k, summed, n, columns);
+}
+
 struct integer_work {
     int32_t *a, *b, *b_rows;
     float *a_scales, b_scales[ORW_PANELS];
@@ -135,8 +143,8 @@ static void multiply_integer_block(const struct product *p, struct integer_work 
         kernels->round_rows(&a, w->a, step, w->a_scales);
     for (int n = 0; n < p->columns; n += kernels->panel) {
         plan.columns = smaller(kernels->panel, p->columns - n);
-        const struct orw_matrix b = p->b_across ? part_of(p->b, p->half, p->summed, n, plan.columns, k, summed)
-                                                : part_of(p->b, p->half, p->columns, k, summed, n, plan.columns);
+        const struct orw_matrix b = right_panel(p, k, summed, n);
+        plan.coming = right_panel(p, k, summed, n + kernels->panel);
         if (p->b_across) {
             kernels->round_rows(&b, w->b_rows, step, w->b_scales);
             kernels->transpose((float *)w->b_rows, step, plan.columns, plan.pairs, (float *)w->b,
