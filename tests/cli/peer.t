@@ -14,7 +14,7 @@ fails "nosuch/orw: no such program, expected orw" "no orw" env PYTHONPATH=withou
 fails "clock cpu, expected --cores 1" "processor time of threads" env PYTHONPATH=without python3 "$peer" --orw "$BUILD/bin/orw" --clock cpu --cores 2
 
 if has_torch numpy; then
-    run "$torch_python" "$peer" --orw "$BUILD/bin/orw" --cases 'unet-quick/forward' --modes eager --seconds 0.05 --turns 1 --clock cpu
+    run "$torch_python" "$peer" --orw "$BUILD/bin/orw" --cases 'unet-quick/forward' --modes eager --settings bf16.contiguous --seconds 0.05 --turns 1 --clock cpu
     is "$status" 0 "beside PyTorch: $err"
     like "$out" "^unet-quick${tab}forward${tab}[0-9.]*${tab}[0-9.]*${tab}[0-9.]*${tab}own.eager" "rates and their ratio"
 else
