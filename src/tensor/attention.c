@@ -66,7 +66,7 @@ struct work {
     float *q, *d_out;         /* blocks of rows */
     float *p, *dp;            /* scores */
     float *sums;              /* [QUERIES][padded] */
-    int32_t *pairs;           /* rounded rows; NULL: there are no integers */
+    float *pairs;             /* rounded rows; NULL: there are no integers */
     float largest[QUERIES], correction[QUERIES], delta[QUERIES];
     float sum[QUERIES * ORW_BLOCK];
 };
@@ -93,7 +93,7 @@ static struct work *work_take(orw_tape *tape, const struct attention *a, bool ba
         done = take(tape, &w->values_across, chunks * w->across) && take(tape, &w->keys_down, chunks * w->chunk) &&
                take(tape, &w->d_keys, chunks * w->chunk) && take(tape, &w->d_values, chunks * w->chunk) &&
                take(tape, &w->d_out, QUERIES * blocked) && take(tape, &w->dp, QUERIES * KEYS);
-    if (integers) w->pairs = (int32_t *)orw_tape_floats(tape, ORW_PANELS * (blocked + KEYS));
+    if (integers) w->pairs = orw_tape_floats(tape, QUERIES * (blocked + KEYS));
     return done && !orw_tape_failed(tape) ? w : NULL;
 }
 
@@ -103,19 +103,12 @@ static int smaller(int a, int b) {
 
 /* A chunk of keys (or values) for multiply_across. */
 static void pack_across(const struct work *w, const float *x, size_t row, int keys, float *packed) {
-    const struct orw_kernels *kernels = w->kernels;
-    if (!w->pairs) {
-        kernels->pack_columns(x, row, keys, w->width, packed);
-        return;
-    }
-    const int pairs = orw_pairs(w->width);
-    const size_t step = (size_t)orw_round_up(pairs, ORW_BLOCK);
-    memset(packed, 0, KEYS * sizeof *packed); /* the scores past the last key are zeros */
-    for (int n = 0; n < keys; n += kernels->panel) {
-        const struct orw_matrix m = {
-            x + (size_t)n * row, false, row, ORW_BLOCK, smaller(kernels->panel, keys - n), w->width};
-        kernels->round_rows(&m, w->pairs, step, packed + n);
-        kernels->transpose((float *)w->pairs, step, m.rows, pairs, packed + KEYS + n * pairs, (size_t)kernels->panel);
+    const struct orw_matrix m = {x, false, row, ORW_BLOCK, keys, w->width};
+    if (w->pairs) {
+        memset(packed, 0, KEYS * sizeof *packed); /* the scores past the last key are zeros */
+        w->kernels->round_rows_across(&m, packed + KEYS, packed);
+    } else {
+        w->kernels->pack_columns(x, row, keys, w->width, packed);
     }
 }
 
@@ -123,7 +116,7 @@ static void pack_across(const struct work *w, const float *x, size_t row, int ke
 static void pack_down(const struct work *w, const float *x, size_t row, int keys, float *packed) {
     const struct orw_matrix m = {x, false, row, ORW_BLOCK, keys, w->width};
     if (w->pairs)
-        w->kernels->round_columns(&m, w->kernels->panel, (int32_t *)packed + w->padded, packed);
+        w->kernels->round_columns(&m, w->kernels->panel, packed + w->padded, packed);
     else
         w->kernels->pack_rows(x, row, keys, w->width, packed);
 }
@@ -134,7 +127,7 @@ static void multiply_integers(const struct work *w, const struct orw_convolution
     const struct orw_matrix m = {plan->input, false, ORW_BLOCK, (size_t)rows * ORW_BLOCK, rows, summed};
     float row_scales[QUERIES];
     const struct orw_integer_product product = {.a = w->pairs,
-                                                .b = (const int32_t *)plan->weights + scales,
+                                                .b = plan->weights + scales,
                                                 .a_row = (size_t)orw_round_up(pairs, ORW_BLOCK),
                                                 .a_scales = row_scales,
                                                 .b_scales = plan->weights,

@@ -5,7 +5,7 @@
 #include "extents.h"
 #include "frozen_ways.h"
 
-enum { DEPTH = 768, STEP = DEPTH / 2 + ORW_BLOCK }; /* inputs of a part at most; pairs between rounded rows */
+enum { DEPTH = 768 }; /* inputs of a part at most */
 
 static int smaller(int a, int b) {
     return a < b ? a : b;
@@ -26,27 +26,20 @@ static size_t count(int outputs, int inputs) {
 }
 
 static void fill(const orw_frozen *layer, const float *w, const float *b) {
-    const struct orw_kernels *kernels = orw_kernels();
     const int N = layer->outputs, K = layer->inputs, depth = depth_of(K);
-    int32_t rows[ORW_PANELS * STEP];
     memset(layer->numbers, 0, count(N, K) * sizeof(float));
     memcpy(layer->numbers, b, (size_t)N * sizeof *b);
     for (int k = 0; k < K; k += depth) {
-        float *scales = layer->numbers + part_at(N, K, k), *to = scales + orw_round_up(N, ORW_PANELS);
-        const int summed = smaller(depth, K - k), pairs = orw_pairs(summed);
-        for (int n = 0; n < N; n += kernels->panel, to += kernels->panel * pairs) {
-            const struct orw_matrix m = {w + (size_t)n * (size_t)K + k,  false, (size_t)K, ORW_BLOCK,
-                                         smaller(kernels->panel, N - n), summed};
-            kernels->round_rows(&m, rows, STEP, scales + n);
-            kernels->transpose((float *)rows, STEP, m.rows, pairs, to, (size_t)kernels->panel);
-        }
+        float *scales = layer->numbers + part_at(N, K, k);
+        const struct orw_matrix m = {w + k, false, (size_t)K, ORW_BLOCK, N, smaller(depth, K - k)};
+        orw_kernels()->round_rows_across(&m, scales + orw_round_up(N, ORW_PANELS), scales);
     }
 }
 
 static void multiply(orw_tape *tape, const orw_frozen *layer, const float *x, int rows, float *y) {
     const int N = layer->outputs, K = layer->inputs, depth = depth_of(K);
     const size_t step = (size_t)depth / 2 | ORW_BLOCK;
-    int32_t *pairs = (int32_t *)orw_tape_floats(tape, (size_t)rows * step);
+    float *pairs = orw_tape_floats(tape, (size_t)rows * step);
     float *scales = orw_tape_floats(tape, (size_t)rows);
     struct orw_integer_product product = {.a = pairs,
                                           .a_row = step,
@@ -62,7 +55,7 @@ static void multiply(orw_tape *tape, const orw_frozen *layer, const float *x, in
         const struct orw_matrix m = {x + k, false, (size_t)K, ORW_BLOCK, rows, smaller(depth, K - k)};
         orw_kernels()->round_rows(&m, pairs, step, scales);
         product.b_scales = layer->numbers + part_at(N, K, k);
-        product.b = (const int32_t *)(product.b_scales + orw_round_up(N, ORW_PANELS));
+        product.b = product.b_scales + orw_round_up(N, ORW_PANELS);
         product.pairs = orw_pairs(m.columns);
         product.add = k > 0;
         orw_kernels()->multiply_integers(&product);

@@ -5,17 +5,17 @@
  * exact in any order. A result is its sum times both scales, so a NaN or an infinity spreads through the scale.
  * Lengths beyond 1e19 count as infinite, and those below 1e-16 keep fewer bits.
  *
- * Summed numbers k and k + 16 of every 32 share an int32_t, a *pair*. Rows lie as [row][pair], columns as
- * [panel][pair][column of the panel]. */
+ * Summed numbers k and k + 16 of every 32 are a *pair*, which takes the place of one float. Rows lie as [row][pair],
+ * columns as [panel][pair][column of the panel]. */
 #ifndef ORW_TENSOR_INTEGERS_H
 #define ORW_TENSOR_INTEGERS_H
 
 #include <stdbool.h>
 #include <stddef.h>
-#include <stdint.h>
 
 #define ORW_INTEGER_LENGTH 32700.0f
-enum { ORW_PANELS = 64 }; /* columns that are whole panels for every instruction set */
+enum { ORW_PANELS = 64 };        /* columns that are whole panels for every instruction set */
+enum { ORW_MOST_ACROSS = 1024 }; /* summed numbers, where rows become columns */
 
 static inline int orw_pairs(int summed) {
     return summed / 32 * 16 + (summed % 32 < 16 ? summed % 32 : 16);
@@ -31,7 +31,7 @@ struct orw_matrix {
 
 /* c = initial + a b, or c += a b. c lies like an orw_matrix. */
 struct orw_integer_product {
-    const int32_t *a, *b;
+    const float *a, *b;
     size_t a_row; /* pairs between rows; 0: they were rounded as columns, in panels of 16 */
     const float *a_scales, *b_scales;
     size_t a_scale_step;

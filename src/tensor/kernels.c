@@ -54,6 +54,7 @@ const struct orw_kernels TABLE(ORW_KERNELS) = {
     .pack_left_across = pack_left_across,
     .dot_blocks = dot_blocks,
     .round_rows = round_rows,
+    .round_rows_across = round_rows_across,
     .round_columns = round_columns,
     .winograd_round_weights = winograd_round_weights,
     .multiply_integers = multiply_integers,

@@ -200,9 +200,10 @@ struct orw_kernels {
     /* Products in integers (integers.h). Rows are written in whole blocks of pairs, `step` pairs apart; columns and
      * their scales in whole vectors. A block of at most ORW_PANELS outputs of Winograd's weights becomes 36 right
      * operands, whose pairs and scales are `step` apart. */
-    void (*round_rows)(const struct orw_matrix *x, int32_t *pairs, size_t step, float *scales);
-    void (*round_columns)(const struct orw_matrix *x, int panel, int32_t *pairs, float *scales);
-    void (*winograd_round_weights)(const struct orw_weight_block *w, int32_t *pairs, float *scales, size_t step);
+    void (*round_rows)(const struct orw_matrix *x, float *pairs, size_t step, float *scales);
+    void (*round_rows_across)(const struct orw_matrix *x, float *pairs, float *scales); /* to a right operand */
+    void (*round_columns)(const struct orw_matrix *x, int panel, float *pairs, float *scales);
+    void (*winograd_round_weights)(const struct orw_weight_block *w, float *pairs, float *scales, size_t step);
     void (*multiply_integers)(const struct orw_integer_product *product);
 
     void (*multiply_dense)(const struct orw_dense *product); /* of small matrices */

@@ -17,9 +17,9 @@ INLINE vector length_of(vector squares) {
 }
 
 /* Adding 1.5 2^23 leaves the nearest integer in the low bits. */
-INLINE void store_pairs(int32_t *to, vector low, vector high, vector factor) {
+INLINE void store_pairs(float *to, vector low, vector high, vector factor) {
     const vector_bits a = (vector_bits)(low * factor + 12582912.0f), b = (vector_bits)(high * factor + 12582912.0f);
-    store((float *)to, (vector)((a & 0xffff) | b << 16));
+    store(to, (vector)((a & 0xffff) | b << 16));
 }
 
 /* The vector at `at`, of which `count` numbers exist; that may be none. */
@@ -43,7 +43,7 @@ INLINE void load_partners(const bool HALF, const bool WHOLE, const struct orw_ma
     v[1] = load_matrix(HALF, m->x, at + m->block, WHOLE ? WIDTH : m->columns - c - ORW_BLOCK);
 }
 
-INLINE void round_rows_of(const bool HALF, const bool WHOLE, const struct orw_matrix m, int32_t *pairs, size_t step,
+INLINE void round_rows_of(const bool HALF, const bool WHOLE, const struct orw_matrix m, float *pairs, size_t step,
                           float *scales) {
     for (int first = 0; first < m.rows; first += WIDTH) {
         const int rows = smaller(WIDTH, m.rows - first);
@@ -65,7 +65,7 @@ INLINE void round_rows_of(const bool HALF, const bool WHOLE, const struct orw_ma
         store(number, ORW_INTEGER_LENGTH / length);
         for (int i = 0; i < rows; i++) {
             const vector factor = broadcast(number[i]);
-            int32_t *to = pairs + (size_t)(first + i) * step;
+            float *to = pairs + (size_t)(first + i) * step;
             size_t at = (size_t)(first + i) * m.row;
             for (int c = 0; c < m.columns; c += 2 * ORW_BLOCK, at += 2 * m.block, to += ORW_BLOCK)
                 UNROLL(4) for (int j = 0; j < ORW_BLOCK; j += WIDTH) {
@@ -78,7 +78,7 @@ INLINE void round_rows_of(const bool HALF, const bool WHOLE, const struct orw_ma
     }
 }
 
-static void round_rows(const struct orw_matrix *m, int32_t *pairs, size_t step, float *scales) {
+static void round_rows(const struct orw_matrix *m, float *pairs, size_t step, float *scales) {
     const bool whole = m->columns % (2 * ORW_BLOCK) == 0;
     if (m->half && whole)
         round_rows_of(true, true, *m, pairs, step, scales);
@@ -90,6 +90,20 @@ static void round_rows(const struct orw_matrix *m, int32_t *pairs, size_t step, 
         round_rows_of(false, false, *m, pairs, step, scales);
 }
 
+static void round_rows_across(const struct orw_matrix *m, float *pairs, float *scales) {
+    enum { STEP = ORW_MOST_ACROSS / 2 + ORW_BLOCK };
+    float rows[WIDTH * STEP] __attribute__((aligned(64)));
+    const int count = orw_pairs(m->columns);
+    struct orw_matrix some = *m;
+    for (int n = 0; n < m->rows; n += WIDTH) {
+        some.x = (const char *)m->x + (size_t)n * m->row * (m->half ? sizeof(uint16_t) : sizeof(float));
+        some.rows = smaller(WIDTH, m->rows - n);
+        round_rows(&some, rows, STEP, scales + n);
+        transpose_matrix(rows, STEP, some.rows, count, pairs + (size_t)(n / PANEL * PANEL) * (size_t)count + n % PANEL,
+                         PANEL);
+    }
+}
+
 /* The first of the two summed numbers in a pair. */
 INLINE int low_of(int pair) {
     return pair / ORW_BLOCK * 2 * ORW_BLOCK + pair % ORW_BLOCK;
@@ -97,7 +111,7 @@ INLINE int low_of(int pair) {
 
 /* VECTORS vectors of columns from n on. Several at a time use whole cache lines of a row and hide latencies. */
 INLINE void round_columns_of(const bool HALF, const int VECTORS, const struct orw_matrix m, int n, int panel,
-                             int32_t *pairs, float *scales) {
+                             float *pairs, float *scales) {
     const int count = orw_pairs(m.rows), columns = VECTORS > 1 ? WIDTH : m.columns - n;
     vector factor[PANEL_VECTORS] = {{0}};
     size_t from[PANEL_VECTORS], to[PANEL_VECTORS];
@@ -126,13 +140,13 @@ INLINE void round_columns_of(const bool HALF, const int VECTORS, const struct or
     }
 }
 
-INLINE void round_all_columns(const bool HALF, const struct orw_matrix *m, int panel, int32_t *pairs, float *scales) {
+INLINE void round_all_columns(const bool HALF, const struct orw_matrix *m, int panel, float *pairs, float *scales) {
     int n = 0;
     for (; n + PANEL <= m->columns; n += PANEL) round_columns_of(HALF, PANEL_VECTORS, *m, n, panel, pairs, scales);
     for (; n < m->columns; n += WIDTH) round_columns_of(HALF, 1, *m, n, panel, pairs, scales);
 }
 
-static void round_columns(const struct orw_matrix *m, int panel, int32_t *pairs, float *scales) {
+static void round_columns(const struct orw_matrix *m, int panel, float *pairs, float *scales) {
     if (m->half)
         round_all_columns(true, m, panel, pairs, scales);
     else
@@ -176,7 +190,7 @@ static void scale_weights(const struct orw_weight_block *w, int n, float *factor
     }
 }
 
-static void winograd_round_weights(const struct orw_weight_block *w, int32_t *pairs, float *scales, size_t step) {
+static void winograd_round_weights(const struct orw_weight_block *w, float *pairs, float *scales, size_t step) {
     float factor[ORW_NUMBERS * PANEL] __attribute__((aligned(64)));
     float u[2][ORW_NUMBERS * WIDTH] __attribute__((aligned(64)));
     for (int n = 0; n < w->columns; n += PANEL) {
@@ -228,6 +242,8 @@ INLINE vector multiply_add(vector a, vector b, vector c) {
 #endif
 }
 
+typedef int pair_bits __attribute__((may_alias));
+
 /* Some rows against one panel: an orw_integer_product that begins there. */
 struct integer_piece {
     struct orw_integer_product p;
@@ -237,8 +253,8 @@ struct integer_piece {
 
 INLINE void multiply_piece(const bool VNNI, const int ROWS, const int VECTORS, const struct integer_piece *piece) {
     const struct orw_integer_product *p = &piece->p;
-    const int32_t *a = p->a;
-    const float *b = (const float *)p->b, *const start = b;
+    const float *a = p->a;
+    const float *b = p->b, *const start = b;
     const size_t a_row = p->a_row, a_pair = piece->a_pair, step = piece->ahead_step, c_row = p->c_row;
     size_t ahead = piece->ahead;
     vector_bits sum[PIECE_ROWS][PANEL_VECTORS];
@@ -251,7 +267,7 @@ INLINE void multiply_piece(const bool VNNI, const int ROWS, const int VECTORS, c
         prefetch(start, ahead);
         EACH(v, VECTORS) w[v] = (vector_int)load(b + v * WIDTH);
         UNROLL(6) for (int i = 0; i < ROWS; i++) {
-            const vector_int x = a[(size_t)i * a_row] - (vector_int){0};
+            const vector_int x = *(const pair_bits *)(const void *)(a + (size_t)i * a_row) - (vector_int){0};
             EACH(v, VECTORS) sum[i][v] = add_pairs(VNNI, sum[i][v], x, w[v]);
         }
     }

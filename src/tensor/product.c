@@ -115,7 +115,7 @@ static struct orw_matrix right_panel(const struct product *p, int k, int summed,
 }
 
 struct integer_work {
-    int32_t *a, *b, *b_rows;
+    float *a, *b;
     float *a_scales, b_scales[ORW_PANELS];
 };
 
@@ -145,13 +145,10 @@ static void multiply_integer_block(const struct product *p, struct integer_work 
         plan.columns = smaller(kernels->panel, p->columns - n);
         const struct orw_matrix b = right_panel(p, k, summed, n);
         plan.coming = right_panel(p, k, summed, n + kernels->panel);
-        if (p->b_across) {
-            kernels->round_rows(&b, w->b_rows, step, w->b_scales);
-            kernels->transpose((float *)w->b_rows, step, plan.columns, plan.pairs, (float *)w->b,
-                               (size_t)kernels->panel);
-        } else {
+        if (p->b_across)
+            kernels->round_rows_across(&b, w->b, w->b_scales);
+        else
             kernels->round_columns(&b, kernels->panel, w->b, w->b_scales);
-        }
         plan.initial = p->bias ? p->bias + n : NULL;
         plan.c = p->c + (size_t)first * plan.c_row + n;
         kernels->multiply_integers(&plan);
@@ -163,9 +160,8 @@ static bool multiply_integers(orw_tape *tape, const struct product *p) {
               most = orw_equal_parts(p->rows, ROWS, ORW_BLOCK);
     const size_t step = (size_t)depth / 2 + ORW_BLOCK;
     const orw_arena_mark mark = orw_tape_save(tape);
-    struct integer_work w = {.a = (int32_t *)orw_tape_floats(tape, (size_t)most * step),
-                             .b = (int32_t *)orw_tape_floats(tape, ORW_PANELS * step),
-                             .b_rows = (int32_t *)orw_tape_floats(tape, ORW_PANELS * step),
+    struct integer_work w = {.a = orw_tape_floats(tape, (size_t)most * step),
+                             .b = orw_tape_floats(tape, ORW_PANELS * step),
                              .a_scales = orw_tape_floats(tape, (size_t)most)};
     const bool ready = !orw_tape_failed(tape);
     for (int k = 0; ready && k < p->summed; k += depth)

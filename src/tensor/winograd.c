@@ -169,8 +169,8 @@ static float *scales_at(const struct operands *o, size_t number) {
     return o->first + number * o->step;
 }
 
-static int32_t *pairs_at(const struct operands *o, size_t number) {
-    return (int32_t *)(scales_at(o, number) + o->scales);
+static float *pairs_at(const struct operands *o, size_t number) {
+    return scales_at(o, number) + o->scales;
 }
 
 static bool uses_integers(const struct extents *e) {
