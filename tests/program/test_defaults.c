@@ -18,20 +18,21 @@ static const char settings[] =
 static const orw_option earlier[] = {ORW_REWARD_KEY("brightness"),         ORW_DEFAULT("finetune.rate", "1e-3"),
                                      ORW_DEFAULT("pretrain.rate", "1e-3"), ORW_DEFAULT("sprites.flip", "0.5"),
                                      ORW_DEFAULT("raft.keep", "0.5"),      {.key = NULL}};
+/* Its editions come after all of the library's. */
 static const orw_option later[] = {
     ORW_REWARD_KEY("brightness"),
     {"finetune.added", ORW_INT, "", "5", 0, 9, NULL, "does what was done before", ORW_STAGE_FINETUNE},
     {"finetune.novel", ORW_BOOL, "", "true", 0, 0, NULL, "does something else", ORW_STAGE_FINETUNE},
-    ORW_FORMER_DEFAULT("finetune.novel", "false", 1),
+    ORW_FORMER_DEFAULT("finetune.novel", "false", 1001),
     ORW_DEFAULT("finetune.rate", "4e-3"),
-    ORW_FORMER_DEFAULT("finetune.rate", "1e-3", 1),
-    ORW_FORMER_DEFAULT("finetune.rate", "2e-3", 2),
+    ORW_FORMER_DEFAULT("finetune.rate", "1e-3", 1001),
+    ORW_FORMER_DEFAULT("finetune.rate", "2e-3", 1002),
     ORW_DEFAULT("pretrain.rate", "4e-3"),
-    ORW_FORMER_DEFAULT("pretrain.rate", "1e-3", 2),
+    ORW_FORMER_DEFAULT("pretrain.rate", "1e-3", 1002),
     ORW_DEFAULT("sprites.flip", "0"),
-    ORW_FORMER_DEFAULT("sprites.flip", "0.5", 1),
+    ORW_FORMER_DEFAULT("sprites.flip", "0.5", 1001),
     ORW_DEFAULT("raft.keep", "0.25"),
-    ORW_FORMER_DEFAULT("raft.keep", "0.5", 1),
+    ORW_FORMER_DEFAULT("raft.keep", "0.5", 1001),
     {.key = NULL}};
 
 static orw_status load(orw_experiment *self) {
