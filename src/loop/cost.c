@@ -194,11 +194,7 @@ static orw_status add_rounds(trial *self, double evaluation_bytes) {
     const int shard = learnt / self->settings.sampling.shards;
     const double rounds = self->settings.rounds;
     const double updates = rounds * self->settings.updates_per_round;
-    const bool clips =
-        orw_method_is_weighted_flow(method) && method->limit == ORW_LIMIT_CLIP && method->control_variate > 0;
-    const bool needs_old =
-        method->control_variate > 0 || !orw_method_is_weighted_flow(method) || self->settings.projection > 0;
-    const int fixed = (method->alpha > 0 || clips) + needs_old;
+    const int fixed = orw_loss_needs_ref(method) + orw_loss_needs_old(method, &self->settings);
     const bool local = method->limit == ORW_LIMIT_LOCAL && method->control_variate > 0;
     units each = {0};
     const orw_sampler sampler = self->settings.sampler;

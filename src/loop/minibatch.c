@@ -112,9 +112,9 @@ static const orw_batch *pool_of(const orw_finetune_state *state) {
     return state->pairs ? state->pairs : state->batch;
 }
 
-void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state) {
+void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state, int64_t update) {
     const orw_batch *pool = pool_of(state);
-    orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)state->optimiser->step, 0);
+    orw_stream stream = orw_stream_open(state->setup->seed, ORW_PURPOSE_MINIBATCH, (uint32_t)update, 0);
     if (state->settings.replays) {
         minibatch->replayed =
             state->source->replay(state->source_data, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen);

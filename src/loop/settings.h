@@ -44,4 +44,14 @@ orw_status orw_loop_settings_read(const orw_config *config, const orw_method *me
  * or the number of conditions. Of the setup it needs only those, and the place's configuration. */
 orw_status orw_loop_settings_of_run(const orw_finetune_setup *setup, orw_loop_settings *settings);
 
+/* Which fixed velocities a loss asks for, as far as that is known before it runs. */
+static inline bool orw_loss_needs_ref(const orw_method *method) {
+    return method->alpha > 0 ||
+           (orw_method_is_weighted_flow(method) && method->limit == ORW_LIMIT_CLIP && method->control_variate > 0);
+}
+
+static inline bool orw_loss_needs_old(const orw_method *method, const orw_loop_settings *settings) {
+    return method->control_variate > 0 || !orw_method_is_weighted_flow(method) || settings->projection > 0;
+}
+
 #endif

@@ -47,7 +47,9 @@ static orw_status open_updates(orw_finetune_state *state) {
     const size_t shard = (size_t)(state->minibatch ? state->settings.minibatch / plan->shards : plan->per_shard);
     state->out = malloc(shard);
     state->scaled = malloc(2 * shard * sizeof *state->scaled);
-    if (state->out && state->scaled) return ORW_OK;
+    const bool ahead = state->minibatch && orw_comm_size(state->comm) > plan->shards;
+    if (ahead) state->ahead.v = calloc(2 * (size_t)state->settings.minibatch * state->batch->D, sizeof(float));
+    if (state->out && state->scaled && (state->ahead.v || !ahead)) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "no memory for a batch of %d samples", plan->batch);
 }
 
@@ -84,4 +86,5 @@ void orw_finetune_close(orw_finetune_state *state) {
     free(state->metrics_columns);
     free(state->scaled);
     free(state->out);
+    free(state->ahead.v);
 }

@@ -53,7 +53,11 @@ typedef struct orw_finetune_state {
     } target;         /* the round's columns win_rate and short */
     float loss_scale; /* what the loss is computed times, so that it fits into float32: a power of two */
     float *scaled;    /* [2, samples of a shard], its weights and factors times that */
-    uint8_t *out;     /* [samples of a shard] */
+    struct {
+        float *v;   /* [2, minibatch, D]: v_ref and v_old; NULL: every rank has shards, or there is no minibatch */
+        bool known; /* they are those of the next update */
+    } ahead;
+    uint8_t *out; /* [samples of a shard] */
     struct {
         int64_t updates;
         double flow, w2, norm, left_out, loss_evaluations;

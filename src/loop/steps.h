@@ -71,7 +71,8 @@ orw_status orw_minibatch_check(const orw_loop_settings *settings, const orw_meth
 /* *minibatch is NULL where updates take the whole batch. */
 orw_status orw_minibatch_create(const orw_finetune_state *state, orw_minibatch **minibatch);
 void orw_minibatch_destroy(orw_minibatch **minibatch);
-void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state); /* the same on every rank */
+void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *state,
+                          int64_t update); /* the same on every rank */
 /* One shard's part of it, valid until the next call. */
 orw_train_batch orw_minibatch_shard(orw_minibatch *minibatch, const orw_finetune_state *state, int shard);
 

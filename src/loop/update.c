@@ -37,6 +37,79 @@ static orw_train_batch scaled(const orw_finetune_state *state, orw_train_batch s
     return shard;
 }
 
+static orw_terms terms_of(orw_finetune_state *state, const orw_train_batch *shard, orw_tape *tape, float *gradient,
+                          float *report) {
+    const orw_finetune_setup *setup = state->setup;
+    const orw_batch *batch = state->batch;
+    return (orw_terms){
+        .tape = tape,
+        .side = state->side,
+        .network = setup->network,
+        .values = state->field.values,
+        .behaviour = state->behaviour.moved ? state->behaviour.field.values : setup->reference,
+        .reference = setup->reference,
+        .gradient = gradient,
+        .time = &state->settings.time,
+        .most_gain = state->settings.gain,
+        .projection = state->settings.projection,
+        .point = setup->method->point,
+        .groups = batch->groups,
+        .group = setup->method->group,
+        .count = shard->count,
+        .D = batch->D,
+        .conditions = shard->conditions,
+        .condition_width = shard->conditions ? batch->condition_width : 0,
+        .coupled = state->settings.coupled,
+        .guidance = state->settings.sampler.solver.guidance,
+        .solver = &state->settings.sampler.solver,
+        .weight = shard->weight,
+        .present = shard->factor,
+        .common_weight = shard->common_weight,
+        .baseline = {setup->method->limit == ORW_LIMIT_LOCAL ? orw_local_variate_at : NULL, &state->variate},
+        .first = shard->first,
+        .report = report};
+}
+
+/* ---------------------------------------------------------------- ahead ----------------------------------------- */
+
+/* v_old and v_ref do not depend on an update, so ranks without a shard compute those of the next one meanwhile. They
+ * take the shards' own shapes, and so give the same bits. */
+enum { V_REF, V_OLD };
+
+/* NULL where the loss will not ask. Until v_old moves, v_ref serves as both. */
+static float *ahead_rows(const orw_finetune_state *state, int which, int shard) {
+    const bool moved = state->behaviour.moved, old = orw_loss_needs_old(&state->method, &state->settings);
+    const size_t shards = (size_t)state->batch->plan.shards, count = (size_t)state->settings.minibatch / shards;
+    if (!(which == V_OLD ? old && moved : orw_loss_needs_ref(&state->method) || (old && !moved))) return NULL;
+    return state->ahead.v + ((size_t)which * shards + (size_t)shard) * count * state->batch->D;
+}
+
+static void clear_ahead(orw_finetune_state *state) {
+    memset(state->ahead.v, 0, 2 * (size_t)state->settings.minibatch * state->batch->D * sizeof(float));
+}
+
+static orw_status compute_ahead(orw_finetune_state *state, int64_t update) {
+    const int shards = state->batch->plan.shards, idle = orw_comm_size(state->comm) - shards;
+    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
+    ORW_CALL(orw_tape_create(&tape));
+    clear_ahead(state);
+    orw_minibatch_choose(state->minibatch, state, update);
+    for (int job = orw_comm_rank(state->comm) - shards; job < 2 * shards; job += idle) {
+        float *rows = ahead_rows(state, job / shards, job % shards), report[ORW_REPORT_SLOTS] = {0};
+        if (!rows) continue;
+        const orw_train_batch shard = orw_minibatch_shard(state->minibatch, state, job % shards);
+        orw_terms terms = terms_of(state, &shard, tape, NULL, report);
+        orw_tape_begin(tape, false);
+        if (!orw_terms_draw(&terms, state->setup->seed, update, shard.first, shard.x1, NULL))
+            return orw_tape_status(tape);
+        const orw_tensor *v = job / shards == V_OLD ? orw_terms_v_old(&terms) : orw_terms_v_ref(&terms);
+        ORW_CALL(orw_tape_status(state->side));
+        if (!v) return orw_tape_status(tape);
+        memcpy(rows, v->data, (size_t)shard.count * terms.D * sizeof *rows);
+    }
+    return ORW_OK;
+}
+
 /* ---------------------------------------------------------------- losses ---------------------------------------- */
 
 /* Is sample i of the shard left out, or one that makes the loss what it is? */
@@ -96,38 +169,14 @@ static orw_tensor *loss_without(const round_context *now, const orw_train_batch 
 static orw_tensor *shard_loss(void *context, orw_tape *tape, float *gradient, int first, int count, float *report) {
     const round_context *now = context;
     orw_finetune_state *state = now->state;
-    const orw_finetune_setup *setup = state->setup;
-    const orw_batch *batch = state->batch;
     const orw_train_batch shard =
         scaled(state, state->minibatch ? orw_minibatch_shard(state->minibatch, state, first / count)
-                                       : whole_shard(batch, first, count));
-    const orw_terms fresh = {
-        .tape = tape,
-        .side = state->side,
-        .network = setup->network,
-        .values = state->field.values,
-        .behaviour = state->behaviour.moved ? state->behaviour.field.values : setup->reference,
-        .reference = setup->reference,
-        .gradient = gradient,
-        .time = &state->settings.time,
-        .most_gain = state->settings.gain,
-        .projection = state->settings.projection,
-        .point = setup->method->point,
-        .groups = batch->groups,
-        .group = setup->method->group,
-        .count = shard.count,
-        .D = batch->D,
-        .conditions = shard.conditions,
-        .condition_width = shard.conditions ? batch->condition_width : 0,
-        .coupled = state->settings.coupled,
-        .guidance = state->settings.sampler.solver.guidance,
-        .solver = &state->settings.sampler.solver,
-        .weight = shard.weight,
-        .present = shard.factor,
-        .common_weight = shard.common_weight,
-        .baseline = {setup->method->limit == ORW_LIMIT_LOCAL ? orw_local_variate_at : NULL, &state->variate},
-        .first = shard.first,
-        .report = report};
+                                       : whole_shard(state->batch, first, count));
+    orw_terms fresh = terms_of(state, &shard, tape, gradient, report);
+    if (state->ahead.known) {
+        fresh.known_ref = ahead_rows(state, V_REF, first / count);
+        fresh.known_old = ahead_rows(state, V_OLD, first / count);
+    }
     orw_terms terms = fresh;
     orw_tensor *loss = loss_of(now, &shard, &terms, shard.left_out);
     if (!loss || isfinite(loss->data[0])) return loss; /* cppcheck-suppress returnDanglingLifetime ; on the tape */
@@ -161,15 +210,27 @@ static void decay_further(orw_finetune_state *state) {
     optimiser->rate = state->settings.rate * ratio * ratio;
 }
 
+static orw_status compute_gradient(orw_finetune_state *state) {
+    round_context context = {state, state->optimiser->step};
+    const bool ahead = state->ahead.v && state->sums.updates + 1 < state->settings.updates_per_round;
+    const bool idle = state->batch->plan.first == state->batch->plan.last;
+    if (state->minibatch) orw_minibatch_choose(state->minibatch, state, context.update);
+    const orw_status computed = ahead && idle ? compute_ahead(state, context.update + 1) : ORW_OK;
+    ORW_CALL(orw_trainer_gradient(&state->trainer, shard_loss, &context));
+    state->ahead.known = ahead;
+    if (!ahead) return ORW_OK;
+    ORW_CALL(orw_comm_agree(state->comm, computed));
+    if (!idle) clear_ahead(state);
+    return orw_merge(state->comm, 2 * (size_t)state->settings.minibatch * state->batch->D, state->ahead.v);
+}
+
 /* One gradient step with fresh t and x0, summed over shards in the fixed order. */
 orw_status orw_finetune_update(orw_finetune_state *state) {
     const float *report = state->trainer.report;
-    round_context context = {state, state->optimiser->step};
     double reduced = state->trainer.exchange_seconds;
     const int present = orw_batch_present(state->batch);
     const int learnt = state->minibatch ? state->settings.minibatch : present;
-    if (state->minibatch) orw_minibatch_choose(state->minibatch, state);
-    ORW_CALL(blame_weights(state, orw_trainer_gradient(&state->trainer, shard_loss, &context)));
+    ORW_CALL(blame_weights(state, compute_gradient(state)));
     const double left_out = round((double)report[ORW_REPORT_LEFT_OUT] * state->batch->plan.batch);
     /* A minibatch may be one sample, several times. */
     if (left_out > 0 && left_out >= learnt && !state->minibatch)

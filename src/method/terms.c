@@ -133,6 +133,7 @@ orw_terms *orw_terms_own(orw_terms *terms) {
     if (!own) return NULL;
     *own = *terms;
     own->v_tensor = own->u_tensor = own->v_old_tensor = own->v_ref_tensor = NULL;
+    own->known_old = own->known_ref = NULL;
     if (!allocate(own, true)) return NULL;
     for (int i = 0; i < terms->count; i++) {
         float within = terms->within[i];
@@ -176,12 +177,18 @@ const float *orw_terms_present(const orw_terms *terms) {
     return terms->present;
 }
 
-/* The velocity that the samples follow, guidance and clipping included: were they drawn with guidance and v trained
- * without, every refresh would guide them once more. Forward passes are counted per sample. */
-static orw_tensor *velocity(orw_terms *terms, float *values, orw_tape *tape, float *gradient) {
-    const orw_field field = {terms->network, values};
+/* Forward passes are counted per sample. */
+static void count_passes(orw_terms *terms) {
+    const orw_field field = {terms->network, terms->values};
     const int passes = orw_field_is_guided(&field, terms->guidance, terms->conditions) ? 2 : 1;
     terms->report[ORW_REPORT_EVALUATIONS] += (float)(passes * terms->count);
+}
+
+/* The velocity that the samples follow, guidance and clipping included: were they drawn with guidance and v trained
+ * without, every refresh would guide them once more. */
+static orw_tensor *velocity(orw_terms *terms, float *values, orw_tape *tape, float *gradient) {
+    const orw_field field = {terms->network, values};
+    count_passes(terms);
     orw_tensor *v =
         orw_field_guided(&field, terms->guidance, tape, gradient, terms->count, terms->t, terms->xt, terms->conditions);
     v = orw_solver_clip(terms->solver, tape, terms->t, terms->xt, v);
@@ -194,22 +201,24 @@ orw_tensor *orw_terms_v(orw_terms *terms) {
 }
 
 /* A fixed policy's velocity: computed on the side, copied onto the tape as a constant. */
-static orw_tensor *constant_velocity(orw_terms *terms, float *values) {
+static orw_tensor *constant_velocity(orw_terms *terms, float *values, const float *known) {
+    if (known) count_passes(terms);
     orw_tape_begin(terms->side, false);
-    const orw_tensor *v = velocity(terms, values, terms->side, NULL);
-    return v ? orw_tape_copy(terms->tape, v->data, v->rank, v->shape) : NULL;
+    const orw_tensor *v = known ? orw_terms_v(terms) : velocity(terms, values, terms->side, NULL);
+    return v ? orw_tape_copy(terms->tape, known ? known : v->data, v->rank, v->shape) : NULL;
 }
 
 /* Until the behaviour policy moves it is the reference: one pass serves both. */
 orw_tensor *orw_terms_v_old(orw_terms *terms) {
     const bool moved = terms->behaviour != terms->reference;
     if (!terms->v_old_tensor)
-        terms->v_old_tensor = moved ? constant_velocity(terms, terms->behaviour) : orw_terms_v_ref(terms);
+        terms->v_old_tensor =
+            moved ? constant_velocity(terms, terms->behaviour, terms->known_old) : orw_terms_v_ref(terms);
     return terms->v_old_tensor;
 }
 
 orw_tensor *orw_terms_v_ref(orw_terms *terms) {
-    if (!terms->v_ref_tensor) terms->v_ref_tensor = constant_velocity(terms, terms->reference);
+    if (!terms->v_ref_tensor) terms->v_ref_tensor = constant_velocity(terms, terms->reference, terms->known_ref);
     return terms->v_ref_tensor;
 }
 
@@ -289,5 +298,6 @@ bool orw_terms_leave_out(orw_terms *terms, const uint8_t *blamed) {
     }
     terms->weight = weight;
     terms->present = present;
+    terms->known_old = terms->known_ref = NULL;
     return true;
 }

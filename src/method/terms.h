@@ -35,16 +35,17 @@ struct orw_terms {
     double projection; /* finetune.projection */
     float *damping;    /* [count], of a diffusion model: all four velocities are times this; else NULL */
     orw_point point;
-    int groups, group;             /* how samples of one prompt are compared (orw_leader); group 0: not */
-    const orw_rollout *rollout;    /* of these samples; NULL: none is kept */
-    int *chosen;                   /* [count], with a rollout: the step of each that was drawn */
-    float *within;                 /* [count], likewise: how far into it, 0 to 1, for `own` */
-    orw_terms *own;                /* at these times of their rollouts, where the point is not a step */
-    const float *weight, *present; /* present NULL: all are */
-    const float *common_weight;    /* [count], b of the control variate, the same wherever a sample is looked at */
-    orw_local_baseline baseline;   /* or as it is at each point, where its `at` is not NULL */
-    int first;                     /* global index of the first sample */
-    float *taken_out;              /* [count], b, once asked for */
+    int groups, group;                  /* how samples of one prompt are compared (orw_leader); group 0: not */
+    const orw_rollout *rollout;         /* of these samples; NULL: none is kept */
+    int *chosen;                        /* [count], with a rollout: the step of each that was drawn */
+    float *within;                      /* [count], likewise: how far into it, 0 to 1, for `own` */
+    orw_terms *own;                     /* at these times of their rollouts, where the point is not a step */
+    const float *weight, *present;      /* present NULL: all are */
+    const float *common_weight;         /* [count], b of the control variate, the same wherever a sample is looked at */
+    orw_local_baseline baseline;        /* or as it is at each point, where its `at` is not NULL */
+    int first;                          /* global index of the first sample */
+    float *taken_out;                   /* [count], b, once asked for */
+    const float *known_old, *known_ref; /* [count,D] of these very points, from another rank; NULL: not known */
     float *report;
     orw_tensor *v_tensor, *u_tensor, *v_old_tensor, *v_ref_tensor;
 };
