@@ -6,6 +6,7 @@ orw=$BUILD/bin/orw
 cat > ahead.conf << END
 reward = brightness
 data.set = none
+run.seeds = 1
 base.init = $ORW_ROOT/tests/diffusion/noise
 solver.steps = 2
 evaluate.count = 4
