@@ -27,7 +27,8 @@ reward = command:./wish.py
 data.set = none
 base.init = ./three.h5
 solver.steps = 4
-weight.tau = 10
+# The base model's samples differ little in brightness.
+weight.target_ess = 0.15
 weight.normalise = prompt
 behaviour.ema = 0
 evaluate.count = 8
@@ -39,9 +40,8 @@ rounds = 8
 updates_per_round = 12
 # No multiple of the prompts: their turn differs from round to round.
 batch = 32
-minibatch = 6
+minibatch = 12
 relabel = true
-clamp = false
 optimiser = muon
 rate = 5e-3
 [run.orw]
@@ -79,6 +79,7 @@ run $tune --set checkpoint.keep=true --extend --out stopped
 is "$(digest stopped)" "$(digest one || echo none)" "so does a run that goes on from a checkpoint"
 
 clip="$tune --set reward=clip --set clip.model=$encoder --set finetune.rounds=2 --set finetune.batch=8 --set finetune.rate=0 --set weight.tau=0"
+clip="$clip --set weight.target_ess=0 --set finetune.minibatch=6"
 run $clip --out clip-all
 is "$status $(grep -c '^warning: finetune.relabel' tap.err)" "0 0" "a reward that reads the prompt gets no warning"
 run $clip --set finetune.relabel=false --out clip-own
@@ -110,7 +111,7 @@ refused() { # refused WORDS SETTING
 }
 refused "expected finetune.minibatch above 0" finetune.minibatch=0
 refused "expected weight.control_variate = 0" weight.control_variate=1
-run $tune --set run.orw.method=tilt --set tilt.beta=0.05 --out refused
+run $tune --set run.orw.method=tilt --set tilt.beta=0.05 --set weight.target_ess=0 --out refused
 like "$status $(tail -n 1 tap.err)" "^2 .*expected false with tilt" "refused: a method that weighs by the density of its own prompt"
 is "$(find refused -name '*.h5' 2> /dev/null)" "" "before anything is computed"
 
