@@ -86,6 +86,8 @@ def tune_model(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable
                keep_scores: bool = False, allow_change: bool = False, fork: bool | None = None, prompts: Iterable[str] | None = None,
                height: int | None = None, width: int | None = None, guidance_scale: float | None = None, rank: int | None = None,
                best_of: int | None = None) -> TuneResult:
+    if hasattr(model, "named_parameters") and not hasattr(model, "save_pretrained"):
+        raise TypeError(f"found the network {type(model).__name__}, expected orw.Flow(network, shape=...) with the shape of one sample")
     if not (isinstance(model, (str, os.PathLike, Flow)) or hasattr(model, "save_pretrained")) or not (callable(reward) or isinstance(reward, str)):
         raise TypeError(f"found {type(model).__name__} and {type(reward).__name__}, "
                         "expected a DataFrame, an orw.Flow, a pipeline or a model's name or folder, and a function")

@@ -11,6 +11,7 @@
 #include "base/home.h"
 #include "base/local.h"
 #include "imports.h"
+#include "model/torch.h"
 #include "scores.h"
 #include "table/tabular.h"
 #include "worker.h"
@@ -72,8 +73,11 @@ static const char fallback[] =
     "    if 'trial' in sys.argv[4]: print('python3 has no NumPy, so', _other, 'runs the reward', file=sys.stderr)\n"
     "    os.execv(_other, [_other, '-c', _start] + sys.argv[1:])\n";
 
+/* A flow's file may be its own reward, so by default both run in the same Python. */
 static const char *interpreter_of(const orw_config *config) {
-    return orw_config_text(config, orw_python_options[0].key);
+    const char *given = orw_config_text(config, orw_python_options[0].key), *of_flows = getenv("ORW_PYTHON");
+    const bool flow = orw_config_has(config, "base.init") && orw_is_torch_source(orw_config_text(config, "base.init"));
+    return flow && of_flows && *of_flows && strcmp(given, orw_python_options[0].preset) == 0 ? of_flows : given;
 }
 
 /* -c puts the working directory into the search path, where a file could hide a module of Python's own. The

@@ -1,4 +1,5 @@
-/* plot.c - pictures of arrays: points as a scatter plot, sequences as curves, and fields as images. */
+/* plot.c - pictures of arrays: points as a scatter plot, sequences as curves, sets of points as dots, and fields as
+ * images. */
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -28,7 +29,7 @@ typedef struct range {
 } range;
 
 typedef struct plot {
-    enum { SCATTER, CURVES, FIELD } kind;
+    enum { SCATTER, CURVES, CLOUD, FIELD } kind;
     size_t values;      /* of an array */
     axis along, across; /* the longest axis, and the next; of a field its rows and columns */
     int others;         /* the number of coordinates, of curves or of slices */
@@ -57,6 +58,7 @@ static void choose_kind(const orw_columns *columns, plot *p) {
                                                                 : FIELD;
     p->others = p->kind == SCATTER ? (int)p->values : p->kind == CURVES ? curves : curves / p->across.size;
     p->ranges = p->kind == FIELD ? 1 : p->others;
+    if (p->kind == CURVES && (curves == 2 || curves == 3) && p->along.stride == (size_t)curves) p->kind = CLOUD;
     if (p->kind != FIELD || p->along.stride > p->across.stride) return;
     const axis rows = p->across;
     p->across = p->along;
@@ -161,6 +163,18 @@ static void draw_curves(const orw_canvas *on, const plot *p, const float *x, orw
     }
 }
 
+/* Seen along the third coordinate, whose higher values are darker. */
+static void draw_cloud(const orw_canvas *on, const plot *p, const float *x, orw_box box) {
+    const int dot = p->layout.scale + 1;
+    for (const float *point = x; point < x + p->values; point += p->others) {
+        if (!isfinite(point[0]) || !isfinite(point[1]) || !isfinite(point[p->others - 1])) continue;
+        const uint32_t grey = p->others == 3 ? 0xb0 - (uint32_t)position(&p->range[2], point[2], 0xb0) : 0;
+        const int left = box.left + position(&p->range[0], point[0], box.width - dot);
+        const int top = box.top + box.height - dot - position(&p->range[1], point[1], box.height - dot);
+        orw_canvas_fill(on, (orw_box){left, top, dot, dot}, grey * 0x010101);
+    }
+}
+
 static void draw_field(const orw_canvas *on, const plot *p, const float *x, orw_box box) {
     const size_t slice[3] = {slice_of(p, 0), slice_of(p, 1), slice_of(p, 2)};
     for (int row = 0; row < box.height; row++)
@@ -188,7 +202,7 @@ static void lay_out(plot *p, int available) {
     if (!layout->columns) layout->columns = (int)ceil(sqrt(layout->count));
     layout->columns = p->kind == SCATTER ? tile_count(p) : MIN(layout->columns, layout->count);
     p->width = (p->kind == SCATTER ? SCATTER_SIDE : CURVE_WIDTH) * scale;
-    p->height = (p->kind == SCATTER ? SCATTER_SIDE : CURVE_HEIGHT) * scale;
+    p->height = (p->kind == SCATTER ? SCATTER_SIDE : p->kind == CLOUD ? CURVE_WIDTH : CURVE_HEIGHT) * scale;
     if (p->kind == FIELD) {
         p->width = MIN(p->across.size * zoom, LARGEST_FIELD * scale);
         p->height = MIN(p->along.size * zoom, LARGEST_FIELD * scale);
@@ -223,7 +237,7 @@ static void draw_tiles(const orw_canvas *on, const plot *p, const orw_sheet *she
         const float *x = p->kind == SCATTER ? NULL : array_at(p, sheet, p->layout.first + i);
         orw_canvas_fill(on, tile_at(p, i), paper);
         if (p->kind == SCATTER) draw_scatter(on, p, sheet, i, tile_at(p, i));
-        if (x) (p->kind == CURVES ? draw_curves : draw_field)(on, p, x, tile_at(p, i));
+        if (x) (p->kind == CURVES ? draw_curves : p->kind == CLOUD ? draw_cloud : draw_field)(on, p, x, tile_at(p, i));
     }
 }
 

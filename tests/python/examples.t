@@ -35,7 +35,7 @@ def flow():
 def reward(x):
     return x[:, 0]
 END
-printf '%s\n' 'base.init = slow.py' 'reward = python:slow.py' "python.interpreter = $torch_python" 'data.set = none' 'solver.kind = euler' \
+printf '%s\n' 'base.init = slow.py' 'reward = python:slow.py' 'data.set = none' 'solver.kind = euler' \
     'solver.steps = 100' 'finetune.batch = 360' 'finetune.rounds = 100' '[run.main]' 'method = orw' 'alpha = 0' 'seed = 1' > slow.conf
 run orw submit slow.conf --out slow --ranks 1 --dry-run
 is "$status $(cat tap.out tap.err | awk '$1 == "#" && $5 + 0 > 0 { print ($5 >= 1), ($8 > 512) }')" "0 1 1" \

@@ -40,13 +40,23 @@ static void test_points(void) {
 }
 
 static void test_curves(void) {
-    const float rows[] = {0, 1, 2, 3, 900, 800, 700, 600}, columns[] = {0, 900, 1, 800, 2, 700, 3, 600};
+    const float rows[] = {0, 1, 2, 3, 900, 800, 700, 600};
+    float wide[4][5], tall[5][4];
+    for (int k = 0; k < 20; k++) wide[k / 5][k % 5] = tall[k % 5][k / 5] = (float)(k * k % 7);
     ORW_LOCAL(orw_samples_free) orw_samples p = plot("2,4", 1, rows, rows, NULL);
-    ORW_LOCAL(orw_samples_free) orw_samples transposed = plot("4,2", 1, columns, columns, NULL);
+    ORW_LOCAL(orw_samples_free) orw_samples along = plot("4,5", 1, *wide, *wide, NULL);
+    ORW_LOCAL(orw_samples_free) orw_samples transposed = plot("5,4", 1, *tall, *tall, NULL);
     ok(colour(&p, 0, 0, 27) == BLUE && colour(&p, 0, 39, 0) == BLUE && colour(&p, 0, 0, 0) == ORANGE &&
            colour(&p, 0, 39, 27) == ORANGE,
        "each curve of a sequence has its own range");
-    ok(same(&p, &transposed), "and runs along the longer axis");
+    ok(same(&along, &transposed), "and runs along the longer axis");
+}
+
+static void test_clouds(void) {
+    const float points[] = {0, 10, 5, 1, 20, 7, 1, 10, NAN, 0, 10, 5};
+    ORW_LOCAL(orw_samples_free) orw_samples p = plot("4,3", 1, points, points, NULL);
+    ok(colour(&p, 0, 0, 39) == 0xb0b0b0 && colour(&p, 0, 39, 0) == 0 && colour(&p, 0, 39, 39) == PAPER,
+       "a set of points is drawn in the plane of two coordinates, darker by the third");
 }
 
 static void test_fields(void) {
@@ -68,6 +78,7 @@ static void test_fields(void) {
 int main(void) {
     test_points();
     test_curves();
+    test_clouds();
     test_fields();
     const char *const wrong[] = {"", "0", "2,-1", "1.5", "1,1,1,1,1,1,1", "65536,65536", "2],\"names\":[3"};
     for (size_t i = 0; i < sizeof wrong / sizeof *wrong; i++) {

@@ -32,8 +32,8 @@ def advice(error: BaseException, shape: Sequence[int] = ()) -> str:
     if isinstance(error, AttributeError) and re.search("'(__main__|orw_main)'", str(error)):
         return "; expected the classes and functions of a pickle to be defined or imported in this file before it is loaded"
     if len(shape) == 2 and re.search("only integers, slices|ndarray' object has no attribute", str(error)):
-        return f"; {batch_advice(shape)}; for columns by name, annotate it: def reward(table: pandas.DataFrame)"
-    if len(shape) == 4 and re.search("ndarray' object has no attribute|Tensor, not numpy|numpy.ndarray, Parameter", str(error)):
+        return f"; {batch_advice(shape)}; for columns by name, annotate it: def reward(table: pandas.DataFrame); for a tensor, with {TENSOR}"
+    if len(shape) > 2 and re.search("ndarray' object has no attribute|Tensor, not numpy|numpy.ndarray, Parameter", str(error)):
         return f"; its argument is a NumPy array of shape {shape}; for another form, annotate it with {TENSOR} or {PILLOW}"
     if len(shape) == 4 and re.search("Cannot handle this data type|[Uu]nsupported depth|uint8", str(error)):
         return f"; its argument is a NumPy array of float32 from -1 to 1; for pictures of bytes, annotate it with {PILLOW}"

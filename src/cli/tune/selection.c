@@ -188,7 +188,7 @@ orw_status orw_tune_print_target(FILE *to, const tune_settings *settings, const 
     fprintf(to, "%-15sa tuned sample wins as often as the best of %s%.*f base samples; --best-of was %d\n", "selection",
             found.at_least ? "at least " : "", found.best_of < 9.95, found.best_of, orw_tune_best_of(settings));
     if (isfinite(found.variance))
-        fprintf(to, "%-15ssamples that are selected so have %.0f%% of the base model's variance (from about %.0f)\n",
+        fprintf(to, "%-15ssamples that are selected so have %.0f%% of the base model's variance (about %.0f samples)\n",
                 "", 100 * found.variance, found.effective);
     if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
     return ORW_OK;
