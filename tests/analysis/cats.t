@@ -24,7 +24,7 @@ collapsed='dino_variety:0.77:0.26 dino_class_variety:0.6:0.26 pairwise_variance:
 
 judge "$collapsed" ''
 is "$status $err" "0 " "every check is judged"
-is "$(verdict C6)" "reproduced with changes: other negative prompts" "the configuration changes only the negative text"
+is "$(verdict C6)" "reproduced with changes: other negative prompts, independent coupling" "the configuration changes only the negative text and the coupling"
 is "$(verdict 'α = 0 collapses') $(verdict 'α = 1 keeps the samples diverse')" "holds holds" "one picture at α = 0 is a collapse, which α = 1 prevents"
 if command -v gnuplot > /dev/null; then
     svg_only

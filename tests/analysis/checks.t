@@ -114,6 +114,8 @@ digits variate weight.control_variate=1
 is "$(wc -l < variate/verdicts.tsv)" 1 "the control variate decides no claim"
 digits normalised weight.normalise=mean
 like "$(of normalised C1 verdict changes beside)" "^reproduced with changes|normalised weights|.*not run" "other weights are a change"
+digits independent 'finetune.coupling=independent classifier_a.parity=false'
+is "$(of independent C1 changes)" "independent coupling, a classifier of ten classes" "so are another coupling and classifier"
 
 # The second check is of Theorem 2 alone, and the last one of Theorem 4 is missing from the table.
 mkdir -p theorems/figures/data/theory

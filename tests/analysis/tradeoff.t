@@ -95,5 +95,5 @@ for group in 'cool orw -1' 'orw orw 3' 'sharp orw 3' 'raft raft 1' 'reft reft 1'
     done
 done | "$ORW_ROOT/tests/analysis/world.pl" dogs finetune-photos
 "$steps" judge --out dogs --checks "finetune-photos=$ORW_ROOT/experiments/finetune-photos/evidence.checks.tsv"
-like "$(grep ^C8 dogs/verdicts.tsv | cut -f 3,5,6 | tr '\t' '|')" "^CLIP score.*|reproduced with changes|normalised weights, α = 0.3$" "the general driver's C8 is held against the paper's settings"
+like "$(grep ^C8 dogs/verdicts.tsv | cut -f 3,5,6 | tr '\t' '|')" "^CLIP score.*|reproduced with changes|normalised weights, α = 0.3, independent coupling$" "the general driver's C8 is held against the paper's settings"
 done_testing
