@@ -18,10 +18,10 @@ unset ORW_DATA
 # take_all CONF DRIVER: one run takes all models of a configuration. It needs their training data, but few test images and prompts.
 take_all() {
     rest='--stage base'
-    "$BUILD/bin/$2" --markdown > keys.md
     for other in "$ORW_ROOT/data/models/$1"-*.h5; do
         other=$(basename "$other" .h5)
-        [ "${other%-*}" = "$1" ] && grep -q -F "| \`${other##*-}.init\` " keys.md || continue # of another experiment
+        [ "${other%-*}" = "$1" ] || continue
+        "$BUILD/bin/$2" "$ORW_ROOT/data/models/$1.conf" --set "${other##*-}.init=$other" --identities > keys 2>&1 || continue # of another driver
         rest="$rest --stage rewards --set ${other##*-}.init=$other"
     done
     case $1 in
@@ -57,6 +57,10 @@ for file in "$ORW_ROOT"/data/models/*.h5; do
     identity "$file" > made-with.txt
     # A model whose training began with another has that one's network.
     ! grep -q '^pretrain[.]start = ' made-with.txt || "$BUILD/bin/$of" "$ORW_ROOT/data/models/$conf.conf" --identities | sed -n 's/^base\tmodel[.]/model./p' >> made-with.txt
+    # A key that is newer than the model has to have its default.
+    echo 'model.precision = f32' > defaults.conf
+    "$BUILD/bin/$of" defaults.conf --identities | cut -f 2 | awk 'NR == FNR { had[$1]; next } !($1 in had)' made-with.txt - > newer.txt
+    cat newer.txt >> made-with.txt
     is "$("$BUILD/bin/$of" "$ORW_ROOT/data/models/$conf.conf" --identities | sed -n "s/^$place\t//p" | grep -v -x -F -f made-with.txt)" "" \
         "and was made with $conf.conf"
     like "$(cat "$ORW_ROOT/data/SHA256SUMS")" "$(sha256sum < "$file" | cut -d ' ' -f 1)  models/$name.h5" "data/SHA256SUMS has it"
