@@ -28,7 +28,8 @@ class ServedFlow:
         except Refusal as refusal:
             raise TuneError(with_arguments(str(refusal))) from None
         except Exception as error:
-            raise TuneError(f"{refusal_of(error, self.path)}; it was called with t[2] and x{[2, *flow.shape]}, in the order {flow.order!r}, which orw.Flow's `order` sets") from None
+            raise TuneError(f"{refusal_of(error, self.path)}; it was called with t[2] and x{[2, *flow.shape]}, "
+                            f"in the order {flow.order!r}, which orw.Flow's `order` sets") from None
 
     def against_forks(self) -> str:
         return "" if self.flow.like().device.type == "cpu" else "a GPU"

@@ -21,7 +21,7 @@ take_all() {
     for other in "$ORW_ROOT/data/models/$1"-*.h5; do
         other=$(basename "$other" .h5)
         [ "${other%-*}" = "$1" ] || continue
-        "$BUILD/bin/$2" "$ORW_ROOT/data/models/$1.conf" --set "${other##*-}.init=$other" --identities > keys 2>&1 || continue # of another driver
+        case $2:${other##*-} in steering:class_encoder) ;; *:class_encoder | *:ot) continue ;; esac # of another experiment
         rest="$rest --stage rewards --set ${other##*-}.init=$other"
     done
     case $1 in

@@ -235,8 +235,8 @@ static double distance_without(fixture *self, float *values, int out) {
     const orw_place place = fixture_place(self, "distance", "distance");
     const orw_finetune_setup setup = {.place = &place, .network = self->network, .reference = self->reference};
     double distance = NAN;
-    const orw_sampling_settings settings = orw_sampling_settings_read(self->config);
-    orw_runner runner = orw_runner_of(&place, &settings);
+    const orw_sampling_settings sampling = orw_sampling_settings_read(self->config);
+    orw_runner runner = orw_runner_of(&place, &sampling);
     orw_sample_set set;
     orw_tape *tape = NULL;
     if (orw_tape_create(&tape) != ORW_OK || orw_sample_set_open(&setup, &runner, tape, 24, 1, 0, &set) != ORW_OK)
@@ -280,9 +280,9 @@ static void test_no_image(fixture *self) {
     const orw_rewards rewards = orw_rewards_only(&reward.base);
     const orw_finetune_setup setup = {.place = &place, .network = self->network, .rewards = &rewards};
     const orw_sampler sampler = {.draw = spoil, .window = orw_comm_rank(self->comm) == 0};
-    orw_sampling_settings settings = orw_sampling_settings_read(self->config);
-    settings.on_nan = ORW_NAN_SKIP;
-    orw_runner runner = orw_runner_of(&place, &settings);
+    orw_sampling_settings sampling = orw_sampling_settings_read(self->config);
+    sampling.on_nan = ORW_NAN_SKIP;
+    orw_runner runner = orw_runner_of(&place, &sampling);
     orw_sample_set set = {0};
     const bool good = orw_sample_set_open(&setup, &runner, NULL, 6, 1, 0, &set) == ORW_OK &&
                       orw_draw_samples(&set, &sampler, 1) == ORW_OK;
