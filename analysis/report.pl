@@ -3,6 +3,7 @@
 use strict;
 use warnings;
 use Cwd qw(abs_path);
+use POSIX ();
 BEGIN { unshift @INC, abs_path(__FILE__) =~ s{[^/]*\z}{lib}r }
 use Repro::Export qw(experiments_in);
 use Repro::Steps qw(command read_options run_steps);
@@ -20,8 +21,12 @@ the results in DIR (default results/PROFILE), and prints the verdicts.
   --quiet          do not list the figures
 END
 
-# The status of all commands that were asked to stop and can be repeated.
-local @SIG{qw(TERM USR1)} = (sub { exit 75 }) x 2;
+# 75 is the status of all commands that were asked to stop. As a job of `orw tune` it leads a process group, which ends with it.
+local @SIG{qw(TERM USR1)} = (sub {
+    local $SIG{TERM} = 'IGNORE';
+    kill TERM => -$$ if getpgrp == $$ && !-t STDIN;    ## no critic
+    POSIX::_exit(75);
+}) x 2;
 
 command('orw report' => sub {
     my %asked = read_options(qw(profile=s only=s out=s quiet|q help|h));

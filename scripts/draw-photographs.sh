@@ -13,7 +13,7 @@ trap 'rm -rf "$work"' EXIT
 seed=0
 for part in train test; do
     seed=$((seed + 1))
-    "$orw" sample ddpm-cifar10 "$work/$part.npy" --count "$count" --seed $seed --solver ab2 --steps 20 --clip 0
+    "$orw" sample ddpm-cifar10 "$work/$part.npy" --count "$count" --seed $seed --solver ab2 --steps 20 --clip 0 --precision f32
     "$orw" judge "npy:$work/$part.npy" --each > "$work/$part.tsv"
     # A record is the class and the planes of red, green and blue; NumPy's file ends with the images, pixel by pixel.
     tail -c $((count * 3072)) "$work/$part.npy" | perl -e '

@@ -22,7 +22,7 @@ for run in "$runs"/*-seed*[0-9]; do
     [[ -f $run/policy.h5 && $run != *.replaced-* && ! $run/unseen.tsv -nt $run/policy.h5 ]] || continue
     judge "$run" prompts "$run/samples/final.h5"
     "$orw" condition "$run/policy.h5" $here/prompts-unseen.txt "$run/unseen-policy.h5" > /dev/null
-    "$orw" sample "$run/unseen-policy.h5" "$run/samples/unseen.h5" --count 40 --solver ab2 --steps 8 --seed 90001
+    "$orw" sample "$run/unseen-policy.h5" "$run/samples/unseen.h5" --count 40 --solver ab2 --steps 8 --seed 90001 --precision f32
     rm "$run/unseen-policy.h5"
     judge "$run" unseen "$run/samples/unseen.h5"
 done

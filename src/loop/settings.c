@@ -31,6 +31,7 @@ orw_status orw_loop_settings_read(const orw_config *config, const orw_method *me
                                     .relabel = orw_config_bool(config, "finetune.relabel"),
                                     .muon = strcmp(orw_config_text(config, "finetune.optimiser"), "muon") == 0,
                                     .coupled = strcmp(orw_config_text(config, "finetune.coupling"), "optimal") == 0,
+                                    .integers = orw_precision_of(config) == ORW_INT16,
                                     .time_name = orw_config_text(config, "finetune.time"),
                                     .precision = orw_config_text(config, "model.precision"),
                                     .weight.target_ess = orw_config_real(config, "weight.target_ess"),

@@ -13,7 +13,7 @@ typedef struct orw_loop_settings {
     orw_time_law time;   /* of the loss; the distance to v_ref is measured at uniform t */
     int rounds, updates_per_round, minibatch, decay_rounds, call_limit, patience;
     double rate, final_share, gain, projection, blend_until, target_distance;
-    bool relabel, muon, coupled;
+    bool relabel, muon, coupled, integers;
     const char *time_name, *precision;
     struct {
         double target_ess, base_ess, control_variate;

@@ -114,7 +114,7 @@ is "$(best given | tail -n 11 | awk -F, '$4 > 1 { printf "%s ", $4 }')" "101 106
     "equal rows have their mean, changed rows no score, and a minimised reward its own sign"
 is "$(best given | awk -F, '$5 != ($4 > 1)')" a,b,metal,reward,from_table "a column marks the table's own rows"
 
-perl -I"$ORW_ROOT/analysis/lib" -MRepro::Export -e 'Repro::Export::export_run(@ARGV)' "$BUILD/bin/orw" given/designs/runs/orw-*-seed1 exported
+ORW=$BUILD/bin/orw perl -I"$ORW_ROOT/analysis/lib" -MRepro::Export -e 'Repro::Export::export_run(@ARGV)' given/designs/runs/orw-*-seed1 . exported
 is "$(awk -F '\t' 'NR == 2 { printf "%.5g", -$4 }' exported/best.tsv)" "$(best given | awk -F, 'NR == 2 { printf "%.5g", $4 }')" \
     "the report gets the search's best design, with the reward's sign"
 

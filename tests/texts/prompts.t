@@ -6,6 +6,7 @@ orw=$BUILD/bin/orw
 encoder=$ORW_ROOT/tests/texts/fixtures/clip
 judge=$ORW_ROOT/tests/encoder/towers/dinov2
 cat > small.conf <<END
+model.precision = f32
 reward = clip
 [data]
 set = none

@@ -39,7 +39,7 @@ if grep -q 'SENTENCEPIECE 1' "$BUILD/include/orw_optional.h"; then
         is "$status" 0 "Stable Diffusion 3 takes prompts, in a $call call" || tap_show stderr "$err"
     done
     is "$(sort -u told)" "$(sort -u prompts.txt | grep .)" "its reward is told them"
-    like "$(head -c 4000 sd3/pytorch_lora_weights.safetensors | tr -cd '[:print:]')" "transformer.*lora_A" "its adapters are exported"
+    like "$(head -c 40000 sd3/pytorch_lora_weights.safetensors | tr -cd '[:print:]')" "transformer.*lora_A" "its adapters are exported"
 else
     skip "this build has no SentencePiece"
 fi
