@@ -20,8 +20,8 @@ take_all() {
     rest='--stage base'
     for other in "$ORW_ROOT/data/models/$1"-*.h5; do
         other=$(basename "$other" .h5)
-        [ "${other%-*}" = "$1" ] || continue
-        case $2:${other##*-} in steering:class_encoder) ;; *:class_encoder | *:ot) continue ;; esac # of another experiment
+        [ "${other%-*}" = "$1" ] && [ -f "$ORW_ROOT/data/models/$other.h5" ] && [ ! -f "$ORW_ROOT/data/models/$other.conf" ] || continue
+        case $2:${other##*-} in steering:class_encoder) ;; *:class_encoder) continue ;; esac # of another experiment
         rest="$rest --stage rewards --set ${other##*-}.init=$other"
     done
     case $1 in

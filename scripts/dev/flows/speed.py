@@ -52,7 +52,7 @@ def engine_round(flow: orw.Flow, out: Path, batch: int, updates: int, rounds: in
                 "finetune.patience": 0, "behaviour.ema": 0, "evaluate.count": 2, "evaluate.every": 1000, "parallel.shards": ranks, "parallel.piece": batch,
                 "reward.piece": batch, "checkpoint.rounds": 1000}
     orw.tune(flow, reward, out=out, alpha=ALPHA, jobs=ranks, quiet=True, settings=settings)
-    timing = orw.runs(out, "timing").iloc[1:]
+    timing = orw.runs(out, "timing")[["total", "evaluate", "write"]].diff()  # the table has sums since the start
     return float((timing["total"] - timing["evaluate"] - timing["write"]).median())
 
 
