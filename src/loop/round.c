@@ -52,7 +52,8 @@ static float loss_scale(const orw_finetune_state *state) {
     float most = 0;
     if (!orw_method_is_weighted_flow(method) || method->limit == ORW_LIMIT_LOCAL || state->optimiser->clip == 0)
         return 1;
-    for (int i = 0; i < pool->plan.batch; i++) most = fmaxf(most, pool->weight[i]);
+    for (int i = 0; i < pool->plan.batch; i++)
+        if (isfinite(pool->weight[i])) most = fmaxf(most, pool->weight[i]);
     /* Products in integers scale a row by its length, whose square has to be finite too. */
     if (state->settings.integers) return most > 0x1p40f ? ldexpf(1, 30 - ilogbf(most)) : 1;
     return most > 0x1p96f ? 0x1p-40f : 1;
