@@ -14,7 +14,7 @@ seed=0
 for part in train test; do
     seed=$((seed + 1))
     "$orw" sample ddpm-cifar10 "$work/$part.npy" --count "$count" --seed $seed --solver ab2 --steps 20 --clip 0 --precision f32
-    "$orw" judge "npy:$work/$part.npy" --each > "$work/$part.tsv"
+    "$orw" judge "npy:$work/$part.npy" --each --precision f32 > "$work/$part.tsv"
     # A record is the class and the planes of red, green and blue; NumPy's file ends with the images, pixel by pixel.
     tail -c $((count * 3072)) "$work/$part.npy" | perl -e '
         my @classes = qw(airplane automobile bird cat deer dog frog horse ship truck);

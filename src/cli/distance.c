@@ -39,14 +39,15 @@ static const char usage[] =
     ", a folder of DINOv2, SigLIP or CLIP, or a classifier of such images that was\n"
     "                     no reward: cifar10-classifier_b\n"
     "  --count N          images at most, of the data set and of all SAMPLES, evenly spread (default: "
-    "all)\n" ORW_CLI_SCORED_USAGE;
+    "all)\n"
+    "  --jobs N           cores for DINOv2, SigLIP or CLIP as the judge (default: all)\n" ORW_CLI_SCORED_USAGE;
 
 enum { BATCH = 64 };
 
 typedef struct request {
     orw_cli_scored what;
     const char *judge;
-    int most;
+    int most, jobs;
 } request;
 
 /* The data set as the judge sees it and as the reward scores it. */
@@ -54,7 +55,7 @@ typedef struct real_images {
     orw_model judge;
     orw_encoder *encoder; /* in its place */
     orw_tape *tape;
-    int count, width;
+    int jobs, count, width;
     float *features; /* [count, width] */
     double *reward;  /* [count] */
     double *weight;  /* [count], of the last tilt */
@@ -106,21 +107,21 @@ static orw_status score_images(orw_cli_scorer *scorer, real_images *real) {
     return ORW_OK;
 }
 
-static orw_status open_judge(const char *path, const orw_dataset *data, real_images *real) {
+static orw_status open_judge(const char *path, const orw_cli_scorer *scorer, real_images *real) {
     struct stat about;
     if (stat(path, &about) == 0 && S_ISDIR(about.st_mode)) {
-        ORW_CALL(orw_encoder_open(NULL, path, ORW_ENCODER_IMAGES, &real->encoder));
+        ORW_CALL(orw_cli_judge_open(path, orw_config_text(scorer->config, "model.precision"), &real->encoder));
         real->width = orw_encoder_width(real->encoder);
         return ORW_OK;
     }
-    ORW_CALL(load_judge(path, data, &real->judge));
+    ORW_CALL(load_judge(path, scorer->data, &real->judge));
     real->width = orw_classifier_width(real->judge.network);
     return orw_tape_create(&real->tape);
 }
 
 /* (*features)[count, width] of `count` images, evenly spread; the caller frees them. */
 static orw_status find_features(const real_images *real, const orw_dataset *images, int count, float **features) {
-    if (real->encoder) return orw_judge_vectors(NULL, real->encoder, images, count, features);
+    if (real->encoder) return orw_judge_vectors_alone(real->jobs, real->encoder, images, count, features);
     int *which = calloc((size_t)count, sizeof *which);
     *features = malloc((size_t)count * (size_t)real->width * sizeof **features);
     for (int i = 0; which && i < count; i++) which[i] = orw_dataset_spread(images, i, count);
@@ -222,7 +223,7 @@ static orw_status measure_all(const request *asked, const orw_cli_operands *file
                               real_images *real) {
     if (scorer->data->count < 2)
         return orw_error(ORW_ERR_INPUT, "--dataset: %s has %d image, expected 2 or more", scorer->data->name, 1);
-    ORW_CALL(open_judge(asked->judge, scorer->data, real));
+    ORW_CALL(open_judge(asked->judge, scorer, real));
     /* An encoder takes minutes over the real images: a wrong name is told before. */
     for (int i = 0; real->encoder && i < files->count; i++) {
         orw_dataset *samples;
@@ -239,7 +240,7 @@ static orw_status measure_all(const request *asked, const orw_cli_operands *file
 static orw_status distance(void *context, const orw_cli_operands *files) {
     const request *asked = context;
     orw_cli_scorer scorer;
-    real_images real = {.count = 0};
+    real_images real = {.jobs = asked->jobs};
     if (!asked->what.dataset || !asked->judge)
         return orw_error(ORW_ERR_INPUT, "orw distance: %s is missing; %.*s",
                          asked->what.dataset ? "--judge" : "--dataset", (int)strcspn(usage, "\n"), usage);
@@ -258,6 +259,7 @@ int orw_cli_distance(int argc, char **argv) {
                                       {"--count", ORW_CLI_INT, &asked.most, 2, 1 << 30},
                                       {"--model", ORW_CLI_TEXTS, &asked.what.models, 0, 0},
                                       {"--set", ORW_CLI_TEXTS, &asked.what.settings, 0, 0},
+                                      {"--jobs", ORW_CLI_INT, &asked.jobs, 1, 1 << 16},
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 1, 1 << 20, distance, &asked);
 }

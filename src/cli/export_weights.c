@@ -4,11 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/local.h"
 #include "cli.h"
 #include "diffusers.h"
-#include "flow/flow.h"
-#include "flow/model_solver.h"
+#include "distil.h"
 #include "images.h"
 #include "model/blend.h"
 #include "model/labels.h"
@@ -17,6 +15,7 @@
 static const char usage[] =
     "usage: orw export-weights MODEL.h5 OUT.safetensors [--adapters | --peft | --merge] [--config CONFIG.json] [--base "
     "BASE.h5]\n"
+    "                          [--samples FILE] [--precision P] [--jobs N]\n"
     "Writes a model file (a run's policy.h5, a base model's model.h5, what orw import made) as safetensors: float32 "
     "tensors\n"
     "under PyTorch's names and in its shapes, the network's description as metadata. In PyTorch:\n"
@@ -35,7 +34,11 @@ static const char usage[] =
     "                 adapter_model.safetensors, and PeftModel.from_pretrained reads the folder\n"
     "  --merge        of such a model the plain network that computes the same\n"
     "  --config FILE  of a Stable Diffusion 3 transformer diffusers' config.json, too\n"
-    "  --base FILE    the model that a file of adapters belongs to, where it is no longer where that file says\n";
+    "  --base FILE    the model that a file of adapters belongs to, where it is no longer where that file says\n"
+    "  --samples FILE distil on these samples of the policy, which halves the time, if there are at least 24\n"
+    "  --precision P  of the products in distilling: auto, f32, int16 or bf16 (default auto); the weights stay "
+    "float32\n"
+    "  --jobs N       distil on N cores (default: all)\n";
 
 /* Of the file's provenance, what says what the weights are; the machine that they were made on stays out of it. */
 static bool tells(const char *key) {
@@ -65,7 +68,8 @@ static orw_status describe(const orw_dictionary *provenance, const char *digest,
 }
 
 typedef struct request {
-    const char *path, *out, *config, *base;
+    const char *path, *out, *config, *base, *samples, *precision;
+    int jobs;
     char out_place[ORW_OUTPUT], config_place[ORW_OUTPUT]; /* where they are written to */
     bool adapters, peft, merge;
 } request;
@@ -78,7 +82,7 @@ static orw_status choose_places(request *r) {
     if (wants_folder(r))
         return r->config ? orw_error(ORW_ERR_INPUT, "--config: not with a folder, %s, which has its own", r->out)
                          : orw_cli_images_place(r->out, r->path, r->out_place);
-    const char *const inputs[] = {r->path, r->base ? r->base : r->path, NULL};
+    const char *const inputs[] = {r->path, r->base ? r->base : r->path, r->samples, NULL};
     ORW_CALL(orw_cli_output(r->out, inputs, r->out_place));
     if (!r->config) return ORW_OK;
     ORW_CALL(orw_cli_output(r->config, inputs, r->config_place));
@@ -105,36 +109,6 @@ static orw_status merge(orw_network **network, float **values) {
     return ORW_OK;
 }
 
-/* One network in place of a blended pair. Rough samples suffice, since they only say where the two are compared. */
-static orw_status unblend(orw_network **network, float **values) {
-    enum { COUNT = 24, PIECE = 4, STEPS = 6 };
-    int height, width, channels, labels[COUNT];
-    orw_solver solver = orw_solver_default(*network);
-    solver.steps = STEPS;
-    orw_network_shape(*network, &height, &width, &channels);
-    const size_t D = (size_t)height * (size_t)width * (size_t)channels;
-    const int classes = orw_network_condition_width(*network) ? orw_network_condition_values(*network) : 0;
-    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
-    ORW_LOCAL(orw_free) float *x = malloc(COUNT * D * sizeof *x);
-    if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d samples", COUNT);
-    orw_stream stream = orw_stream_open(0, ORW_PURPOSE_DRAW, 0, 0);
-    orw_stream_normals(&stream, x, COUNT * D);
-    for (int i = 0; i < COUNT; i++) labels[i] = (int)((int64_t)i * classes / COUNT);
-    ORW_CALL(orw_tape_create(&tape));
-    for (int i = 0; i < COUNT; i += PIECE)
-        ORW_CALL(orw_solve(&(orw_field){*network, *values}, tape, &solver, PIECE, x + (size_t)i * D,
-                           classes ? labels + i : NULL, NULL));
-    orw_network *plain = NULL;
-    float *plain_values = NULL;
-    ORW_CALL(orw_network_unblend(*network, *values, &(orw_blend_samples){COUNT, x, classes ? labels : NULL}, &plain,
-                                 &plain_values));
-    free(*values);
-    orw_network_destroy(network);
-    *network = plain;
-    *values = plain_values;
-    return ORW_OK;
-}
-
 static orw_status write_files(const request *r, const orw_network *network, const float *values,
                               const orw_dictionary *metadata) {
     if (wants_folder(r)) return orw_pipeline_save(r->out, network, values, metadata);
@@ -149,7 +123,9 @@ static orw_status export_weights(const request *r) {
     orw_dictionary *provenance = NULL, *metadata = NULL;
     float *values = NULL;
     char digest[17];
+    orw_type precision;
     orw_status status;
+    ORW_CALL(orw_blame("--precision", orw_precision_find(r->precision, &precision)));
     if (r->adapters + r->peft + r->merge > 1)
         return orw_error(ORW_ERR_INPUT, "%s: not together with %s", r->adapters ? "--adapters" : "--peft",
                          r->merge ? "--merge" : "--peft");
@@ -162,7 +138,8 @@ static orw_status export_weights(const request *r) {
     const bool merges = r->merge || orw_network_has_texts(network);
     if (merges) ORW_TRY(status, merge(&network, &values), done);
     const bool blended = orw_network_blend_until(network) > 0;
-    if (blended) ORW_TRY(status, orw_blame(r->path, unblend(&network, &values)), done);
+    orw_network_round(network, precision);
+    if (blended) ORW_TRY(status, orw_cli_distil(&network, &values, r->samples, r->jobs), done);
     ORW_TRY(status, write_files(r, network, values, metadata), done);
     if (r->adapters || r->peft)
         printf("%s: adapters of rank %d, of the model with digest %s\n", r->out, orw_network_adapter_rank(network),
@@ -192,10 +169,15 @@ static orw_status answer(void *context, const orw_cli_operands *operands) {
 }
 
 int orw_cli_export_weights(int argc, char **argv) {
-    request r = {0};
-    const orw_cli_option options[] = {
-        {"--adapters", ORW_CLI_SWITCH, &r.adapters, 0, 0}, {"--peft", ORW_CLI_SWITCH, &r.peft, 0, 0},
-        {"--merge", ORW_CLI_SWITCH, &r.merge, 0, 0},       {"--config", ORW_CLI_TEXT, &r.config, 0, 0},
-        {"--base", ORW_CLI_MODEL, &r.base, 0, 0},          {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
+    request r = {.precision = "auto"};
+    const orw_cli_option options[] = {{"--adapters", ORW_CLI_SWITCH, &r.adapters, 0, 0},
+                                      {"--peft", ORW_CLI_SWITCH, &r.peft, 0, 0},
+                                      {"--merge", ORW_CLI_SWITCH, &r.merge, 0, 0},
+                                      {"--config", ORW_CLI_TEXT, &r.config, 0, 0},
+                                      {"--base", ORW_CLI_MODEL, &r.base, 0, 0},
+                                      {"--samples", ORW_CLI_TEXT, &r.samples, 0, 0},
+                                      {"--precision", ORW_CLI_TEXT, &r.precision, 0, 0},
+                                      {"--jobs", ORW_CLI_INT, &r.jobs, 1, 1 << 16},
+                                      {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 2, 2, answer, &r);
 }

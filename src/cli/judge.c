@@ -26,12 +26,12 @@ static const char usage[] =
     "  --size N       side that a data set's images are brought to first, as by data.size\n"
     "  --judge MODEL  " ORW_JUDGE_MODEL " (default), or another name or folder of DINOv2, SigLIP or CLIP\n"
     "  --probe PROBE  cifar10, a file of orw probe, or none; default auto: cifar10, but none for another judge, for\n"
-    "                 grey images and for a data set of other classes\n";
+    "                 grey images and for a data set of other classes\n" ORW_CLI_JUDGE_USAGE;
 
 typedef struct request {
-    const char *judge, *probe, *wanted;
+    const char *judge, *probe, *wanted, *precision;
     bool each;
-    int most;
+    int most, jobs;
     orw_dataset_options options;
 } request;
 
@@ -84,13 +84,13 @@ static orw_status look(const request *asked, const orw_encoder *encoder, judged 
     if (asked->each && !j->probe.classes)
         return orw_error(ORW_ERR_INPUT, "--each: found no probe for this judge and %s; `orw probe` makes one", j->name);
     j->count = orw_cli_judged_count(j->images, asked->most);
-    return orw_judge_vectors(NULL, encoder, j->images, j->count, &j->vectors);
+    return orw_judge_vectors_alone(asked->jobs, encoder, j->images, j->count, &j->vectors);
 }
 
 static orw_status judge(void *context, const orw_cli_operands *operands) {
     const request *asked = context;
     orw_encoder *encoder;
-    orw_status status = orw_encoder_open(NULL, asked->judge, ORW_ENCODER_IMAGES, &encoder);
+    orw_status status = orw_cli_judge_open(asked->judge, asked->precision, &encoder);
     for (int i = 0; i < operands->count && status == ORW_OK; i++) {
         judged j = {.name = operands->words[i], .wanted = -1};
         status = look(asked, encoder, &j);
@@ -106,13 +106,15 @@ static orw_status judge(void *context, const orw_cli_operands *operands) {
 }
 
 int orw_cli_judge(int argc, char **argv) {
-    request asked = {.judge = ORW_JUDGE_MODEL, .probe = "auto"};
+    request asked = {.judge = ORW_JUDGE_MODEL, .probe = "auto", .precision = "auto"};
     const orw_cli_option options[] = {{"--class", ORW_CLI_TEXT, &asked.wanted, 0, 0},
                                       {"--each", ORW_CLI_SWITCH, &asked.each, 0, 0},
                                       {"--count", ORW_CLI_INT, &asked.most, 1, 1 << 30},
                                       {"--size", ORW_CLI_INT, &asked.options.size, 1, 1024},
                                       {"--judge", ORW_CLI_TEXT, &asked.judge, 0, 0},
                                       {"--probe", ORW_CLI_TEXT, &asked.probe, 0, 0},
+                                      {"--precision", ORW_CLI_TEXT, &asked.precision, 0, 0},
+                                      {"--jobs", ORW_CLI_INT, &asked.jobs, 1, 1 << 16},
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 1, 1 << 20, judge, &asked);
 }

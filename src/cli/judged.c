@@ -33,3 +33,10 @@ orw_status orw_cli_judged_read(const char *name, const orw_dataset_options *opti
 int orw_cli_judged_count(const orw_dataset *images, int most) {
     return most > 0 && most < images->count ? most : images->count;
 }
+
+orw_status orw_cli_judge_open(const char *judge, const char *precision, orw_encoder **encoder) {
+    orw_type type;
+    *encoder = NULL;
+    ORW_CALL(orw_blame("--precision", orw_precision_find(precision, &type)));
+    return orw_encoder_open(NULL, judge, orw_towers_in(ORW_ENCODER_IMAGES, type), encoder);
+}

@@ -14,11 +14,11 @@ static const char usage[] =
     "  --size N       side that they are brought to first, as by data.size: best that of the samples\n"
     "  --judge MODEL  " ORW_JUDGE_MODEL " (default), or another name or folder of DINOv2, SigLIP or CLIP\n"
     "  --penalty P    times half the squared weights, beside the summed cross-entropy (default 0.01); the larger, the\n"
-    "                 less sure the probe\n";
+    "                 less sure the probe\n" ORW_CLI_JUDGE_USAGE;
 
 typedef struct request {
-    const char *judge, *penalty;
-    int most;
+    const char *judge, *penalty, *precision;
+    int most, jobs;
     orw_dataset_options options;
 } request;
 
@@ -61,10 +61,10 @@ static orw_status learn(const request *asked, const char *name, const char *outp
     ORW_CALL(orw_cli_judged_read(name, &asked->options, &l->images));
     l->count = orw_cli_judged_count(l->images, asked->most);
     ORW_CALL(take_labels(name, l));
-    ORW_CALL(orw_encoder_open(NULL, asked->judge, ORW_ENCODER_IMAGES, &l->encoder));
+    ORW_CALL(orw_cli_judge_open(asked->judge, asked->precision, &l->encoder));
     l->probe.width = orw_encoder_width(l->encoder);
     strcpy(l->probe.encoder, orw_encoder_digest(l->encoder));
-    ORW_CALL(orw_judge_vectors(NULL, l->encoder, l->images, l->count, &l->vectors));
+    ORW_CALL(orw_judge_vectors_alone(asked->jobs, l->encoder, l->images, l->count, &l->vectors));
     ORW_CALL(orw_probe_fit(&l->probe, l->count, l->vectors, l->labels, penalty));
     snprintf(about, sizeof about, "orw probe: %s on %d of the %d images of %s (%.16s), penalty %g", asked->judge,
              l->count, l->images->count, l->images->name, l->images->digest, penalty);
@@ -83,11 +83,13 @@ static orw_status probe(void *asked, const orw_cli_operands *operands) {
 }
 
 int orw_cli_probe(int argc, char **argv) {
-    request asked = {.judge = ORW_JUDGE_MODEL, .penalty = "0.01", .most = 1000};
+    request asked = {.judge = ORW_JUDGE_MODEL, .penalty = "0.01", .precision = "auto", .most = 1000};
     const orw_cli_option options[] = {{"--count", ORW_CLI_INT, &asked.most, 2, 1 << 30},
                                       {"--size", ORW_CLI_INT, &asked.options.size, 1, 1024},
                                       {"--judge", ORW_CLI_TEXT, &asked.judge, 0, 0},
                                       {"--penalty", ORW_CLI_TEXT, &asked.penalty, 0, 0},
+                                      {"--precision", ORW_CLI_TEXT, &asked.precision, 0, 0},
+                                      {"--jobs", ORW_CLI_INT, &asked.jobs, 1, 1 << 16},
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     return orw_cli_run(argc, argv, usage, options, 2, 2, probe, &asked);
 }

@@ -196,10 +196,12 @@ static orw_status open_data(const orw_cli_scored *asked, orw_cli_scorer *scorer)
 }
 
 static orw_status open_all(const char *key, const orw_cli_scored *asked, orw_cli_scorer *scorer) {
-    static const orw_option failures[] = {{"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip|worst",
-                                           "as in a run; here a sample without a score stays nan", ORW_INCIDENTAL},
-                                          {.key = NULL}};
-    static const orw_option *const tables[] = {failures,
+    static const orw_option of_runs[] = {
+        {"finetune.on_nan", ORW_CHOICE, "", "stop", 0, 0, "stop|skip|worst",
+         "as in a run; here a sample without a score stays nan", ORW_INCIDENTAL},
+        {"model.precision", ORW_CHOICE, "", "auto", 0, 0, "auto|f32|int16|bf16", "as in a run", ORW_INCIDENTAL},
+        {.key = NULL}};
+    static const orw_option *const tables[] = {of_runs,
                                                orw_dataset_keys,
                                                orw_sprite_options,
                                                orw_scene_keys,

@@ -18,7 +18,7 @@ typedef struct orw_cli_scored {
     "  --dataset NAME     mnist:test, cifar10:train, sprites:SEED:COUNT, folder:DIR, table:FILE .. (docs/data.md)\n"   \
     "  --model ROLE=FILE  a model that the reward needs: classifier_a, dual_encoder, detector, preference\n"           \
     "  --set KEY=VALUE    data.size=32, reward.quality=Q, the other keys of data, of sprites, scenes and rewards\n"    \
-    "                     (docs/keys.md)\n"
+    "                     (docs/keys.md); model.precision=f32 keeps image encoders from rounding\n"
 
 /* Is `learnt`, the data.train of a model, of the same source as these images? cifar10-test is of cifar10, and sprites
  * are sprites; a name of one's own, folder:my-cats, counts whole. */

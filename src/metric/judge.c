@@ -5,54 +5,85 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "base/local.h"
 #include "metric.h"
+#include "parallel/workers.h"
 
-/* Rows [first, last) of the vectors of `count` images. */
-static orw_status encode(const orw_encoder *encoder, const orw_dataset *images, int count, int first, int last,
-                         float *vectors) {
-    const size_t width = (size_t)orw_encoder_width(encoder);
-    float *x = malloc((size_t)images->height * (size_t)images->width * (size_t)images->channels * sizeof *x);
-    orw_tape *tape = NULL;
-    orw_status status = x && vectors ? orw_tape_create(&tape)
-                                     : orw_error(ORW_ERR_SYSTEM, "no memory for the vectors of %d images", count);
-    for (int i = first; i < last && status == ORW_OK; i++) {
-        orw_dataset_image(images, orw_dataset_spread(images, i, count), false, x);
-        status = orw_encoder_images(encoder, tape, 1, images->height, images->width, images->channels, x,
-                                    vectors + (size_t)i * width);
-    }
-    orw_tape_destroy(&tape);
-    free(x);
-    return status;
+enum { WORTH_TELLING = 256 }; /* images */
+
+typedef struct looking {
+    const orw_encoder *encoder;
+    const orw_dataset *images;
+    int count;
+    size_t width;
+    float *vectors; /* [count, width] */
+    float *x;       /* an image */
+    orw_tape *tape;
+    orw_progress progress; /* if it is worth telling */
+} looking;
+
+static void close_looking(looking *self) {
+    if (self->count > WORTH_TELLING) orw_progress_end(&self->progress);
+    orw_tape_destroy(&self->tape);
+    free(self->x);
 }
 
-/* The images [first, last), a part for each rank, in rows that are zero so far. */
-static orw_status encode_together(const orw_comm *comm, const orw_encoder *encoder, const orw_dataset *images,
-                                  int count, int first, int last, float *vectors) {
-    const int rank = orw_comm_rank(comm), ranks = orw_comm_size(comm), width = orw_encoder_width(encoder);
-    ORW_CALL(orw_comm_agree(comm, encode(encoder, images, count, first + orw_plan_first(last - first, ranks, rank),
-                                         first + orw_plan_first(last - first, ranks, rank + 1), vectors)));
-    ORW_MPI(MPI_Allreduce(MPI_IN_PLACE, vectors + (size_t)first * (size_t)width, (last - first) * width, MPI_UINT32_T,
-                          MPI_BOR, orw_comm_mpi(comm)));
+static orw_status open_looking(const orw_encoder *encoder, const orw_dataset *images, int count, float **vectors,
+                               looking *self) {
+    *self =
+        (looking){.encoder = encoder, .images = images, .count = count, .width = (size_t)orw_encoder_width(encoder)};
+    if (count > WORTH_TELLING) orw_progress_begin(&self->progress, "judging", 0, count);
+    *vectors = self->vectors = calloc((size_t)count * self->width + 1, sizeof **vectors);
+    self->x = malloc((size_t)images->height * (size_t)images->width * (size_t)images->channels * sizeof *self->x);
+    if (self->x && self->vectors) return orw_tape_create(&self->tape);
+    return orw_error(ORW_ERR_SYSTEM, "no memory for the vectors of %d images", count);
+}
+
+static orw_status encode(void *context, int i, void *vector) {
+    const looking *self = context;
+    const orw_dataset *images = self->images;
+    orw_dataset_image(images, orw_dataset_spread(images, i, self->count), false, self->x);
+    return orw_encoder_images(self->encoder, self->tape, 1, images->height, images->width, images->channels, self->x,
+                              vector);
+}
+
+static void tell(looking *self, int done) {
+    if (self->count > WORTH_TELLING) orw_progress_update(&self->progress, done, self->images->name);
+}
+
+static orw_status keep(void *context, int i, const void *vector) {
+    looking *self = context;
+    memcpy(self->vectors + (size_t)i * self->width, vector, self->width * sizeof *self->vectors);
+    tell(self, i + 1);
     return ORW_OK;
+}
+
+orw_status orw_judge_vectors_alone(int jobs, const orw_encoder *encoder, const orw_dataset *images, int count,
+                                   float **vectors) {
+    const size_t working = 64 << 20;
+    ORW_LOCAL(close_looking) looking self = {0};
+    ORW_CALL(open_looking(encoder, images, count, vectors, &self));
+    return orw_workers_run(jobs, &(orw_items){count, self.width * sizeof **vectors, working, encode, keep, &self});
 }
 
 orw_status orw_judge_vectors(const orw_comm *comm, const orw_encoder *encoder, const orw_dataset *images, int count,
                              float **vectors) {
-    enum { PER_RANK = 32, WORTH_TELLING = 256 };
-    const int ranks = comm ? orw_comm_size(comm) : 1;
-    const bool tells = count > WORTH_TELLING * ranks;
-    orw_progress progress;
-    orw_status status = ORW_OK;
-    *vectors = calloc((size_t)count * (size_t)orw_encoder_width(encoder) + 1, sizeof **vectors);
-    if (tells) orw_progress_begin(&progress, "judging", 0, count);
-    for (int first = 0, last; first < count && status == ORW_OK; first = last) {
+    enum { PER_RANK = 32 };
+    const int rank = orw_comm_rank(comm), ranks = orw_comm_size(comm);
+    if (ranks == 1) return orw_judge_vectors_alone(1, encoder, images, count, vectors);
+    ORW_LOCAL(close_looking) looking self = {0};
+    ORW_CALL(orw_comm_agree(comm, open_looking(encoder, images, count, vectors, &self)));
+    for (int first = 0, last; first < count; first = last) {
+        orw_status status = ORW_OK;
         last = count - first < PER_RANK * ranks ? count : first + PER_RANK * ranks;
-        status = ranks > 1 ? encode_together(comm, encoder, images, count, first, last, *vectors)
-                           : encode(encoder, images, count, first, last, *vectors);
-        if (tells) orw_progress_update(&progress, last, images->name);
+        for (int i = first + rank; i < last && status == ORW_OK; i += ranks)
+            status = encode(&self, i, self.vectors + (size_t)i * self.width);
+        ORW_CALL(orw_comm_agree(comm, status));
+        ORW_MPI(MPI_Allreduce(MPI_IN_PLACE, self.vectors + (size_t)first * self.width, (last - first) * (int)self.width,
+                              MPI_UINT32_T, MPI_BOR, orw_comm_mpi(comm))); /* the other ranks' rows are zero */
+        tell(&self, last);
     }
-    if (tells) orw_progress_end(&progress);
-    return status;
+    return ORW_OK;
 }
 
 /* class_of[count] and members[count, width] are working memory. */

@@ -10,9 +10,12 @@
 #define ORW_JUDGE_SURE  0.9 /* the probability from which a class counts as named surely */
 
 /* (*vectors)[count, orw_encoder_width] of `count` images, evenly spread (orw_dataset_spread); the caller frees them,
- * after a failure too. With a communicator the ranks share the work and all get all: collective. */
+ * after a failure too. The ranks share the work and all get all: collective. */
 orw_status orw_judge_vectors(const orw_comm *comm, const orw_encoder *encoder, const orw_dataset *images, int count,
                              float **vectors);
+/* The same without ranks, on so many cores as orw_workers_run takes. */
+orw_status orw_judge_vectors_alone(int jobs, const orw_encoder *encoder, const orw_dataset *images, int count,
+                                   float **vectors);
 
 /* ---------------------------------------------------------------- probes ---------------------------------------- */
 

@@ -22,8 +22,8 @@ typedef struct orw_blend_samples {
     const int *labels;
 } orw_blend_samples;
 /* One plain network that follows the blended one on the paths to these samples, as closely as a change of its last
- * layer allows. The caller destroys and frees the results. */
-orw_status orw_network_unblend(const orw_network *blended, float *values, const orw_blend_samples *samples,
+ * layer allows. `jobs`: as for orw_workers_run. The caller destroys and frees the results. */
+orw_status orw_network_unblend(const orw_network *blended, float *values, const orw_blend_samples *samples, int jobs,
                                orw_network **plain, float **plain_values);
 /* ORW_ERR_INPUT, about `path`, for a blended network: other programs cannot run one. */
 orw_status orw_network_check_exportable(const orw_network *network, const char *path);

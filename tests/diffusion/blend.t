@@ -49,6 +49,13 @@ for target in exported/ exported.safetensors; do
     run "$orw" export-weights moved.h5 $target
     like "$status $out" '^0 .*distilled' "it is exported to $target"
 done
+"$orw" sample moved.h5 own.h5 --count 24 --steps 2 2> log
+for jobs in 1 3; do "$orw" export-weights moved.h5 drawn$jobs.safetensors --jobs $jobs > log; done
+"$orw" export-weights moved.h5 given.safetensors --samples own.h5 > log
+is "$(cksum drawn1.safetensors drawn3.safetensors given.safetensors | cut -d ' ' -f 1 | uniq -c | awk '{ print $1 }' | xargs)" "2 1" \
+    "with the same bits on any number of cores, and with others on given samples"
+"$orw" sample digits-latent digits.h5 --count 1 2> log
+fails 'samples.*28 x 28' "samples of another size are refused" "$orw" export-weights moved.h5 no.safetensors --samples digits.h5
 is "$("$orw" info exported | cut -d, -f 2,3)" "$("$orw" info "$ORW_ROOT/tests/diffusion/noise" | cut -d, -f 2,3)" "with the base model's tensors alone"
 
 run tune --out again --set base.init=./moved.h5

@@ -115,7 +115,7 @@ static void check_unblend(orw_tape *tape, orw_field reference) {
     for (size_t i = 0; i < last->count; i++) tuned[last->offset + i] += 0.1f * x[i % (B * D)];
     tuned[last[1].offset + 1] += 0.5f;
     if (orw_network_blend(reference.network, reference.values, 1, &blended) != ORW_OK ||
-        orw_network_unblend(blended, tuned, &(orw_blend_samples){B, x, labels}, &plain, &values) != ORW_OK)
+        orw_network_unblend(blended, tuned, &(orw_blend_samples){B, x, labels}, 1, &plain, &values) != ORW_OK)
         abort();
     const orw_field wanted = {blended, tuned};
     const double left = distance_near_noise(tape, wanted, (orw_field){plain, values}) /
@@ -153,7 +153,7 @@ static void check_colour(orw_tape *tape) {
     ORW_LOCAL(orw_free) float *values = NULL;
     tuned[orw_network_parameter(network, orw_network_find(network, "conv_out.bias"))->offset + 1] -= 0.05f;
     if (orw_network_blend(network, base, 0.07, &blended) != ORW_OK ||
-        orw_network_unblend(blended, tuned, &(orw_blend_samples){1, grey, NULL}, &plain, &values) != ORW_OK)
+        orw_network_unblend(blended, tuned, &(orw_blend_samples){1, grey, NULL}, 1, &plain, &values) != ORW_OK)
         abort();
     const double before = added_colour(tape, (orw_field){network, base});
     const double kept = (added_colour(tape, (orw_field){plain, values}) - before) /
@@ -186,7 +186,7 @@ static void check_image(orw_tape *tape) {
     const orw_parameter *last = orw_network_parameter(network, orw_network_find(network, "conv_out.weight"));
     for (size_t i = 0; i < last->count; i++) tuned[last->offset + i] += 0.01f * x[i % (B * D)];
     if (orw_network_blend(network, base, 0.07, &blended) != ORW_OK ||
-        orw_network_unblend(blended, tuned, &(orw_blend_samples){1, grey, NULL}, &plain, &values) != ORW_OK)
+        orw_network_unblend(blended, tuned, &(orw_blend_samples){1, grey, NULL}, 1, &plain, &values) != ORW_OK)
         abort();
     const orw_field wanted = {blended, tuned};
     const double left = image_distance(tape, wanted, (orw_field){plain, values}) /

@@ -15,7 +15,7 @@ weights=pipeline/unet/diffusion_pytorch_model.safetensors
 run tune --out o
 like "$status $(grep -c exporting tap.err) $(echo "$out" | tail -n 1)" '^0 1 .*o/pipeline' "the last line names the folder for diffusers"
 out_of_tune=$out
-"$orw" export-weights o/policy.h5 same/ > log
+"$orw" export-weights o/policy.h5 same/ --samples o/samples.h5 > log
 run diff -r -x README.md same o/pipeline
 is "$status" 0 "which is the exported policy"
 like "$(tr '\n' ' ' < o/pipeline/README.md)" 'Base model: .model.*Reward.*: .brightness.*14 steps .*abm' "its card names base, reward and sampler"

@@ -15,7 +15,7 @@ part() { # part FIRST COUNT NOISE: records, with uniform noise of up to NOISE le
 count=${IMAGES:-12}
 part 0 "$count" 0 > first.bin
 for noise in 0 16 32 64; do part "$count" "$count" $noise > noise$noise.bin; done
-distances() { "$orw" distance "$@" --judge dinov2-small | awk '!/^#/ { printf "%.1f ", $4 }'; }
+distances() { "$orw" distance "$@" --judge dinov2-small --set model.precision=f32 | awk '!/^#/ { printf "%.1f ", $4 }'; }
 rising() { awk '{ for (i = 2; i <= NF; i++) if ($i <= $(i - 1)) exit 1; exit NF < 3 }'; }
 if [ "$count" != 12 ]; then
     found=$(distances cifar10:noise0.bin cifar10:noise16.bin cifar10:noise32.bin cifar10:noise64.bin --dataset cifar10:first.bin)
@@ -25,7 +25,7 @@ if [ "$count" != 12 ]; then
 fi
 
 # Expected: NumPy on Dinov2Model's pooler_output of transformers 5.27, with its image processor on Pillow.
-"$orw" judge cifar10:first.bin > judged.tsv
+"$orw" judge cifar10:first.bin --precision f32 > judged.tsv
 is "$(awk '!/^#/ { print (($3 - 0.820473) ^ 2 < 1e-10) }' judged.tsv)" 1 "variety as by transformers"
 is "$(awk '!/^#/ { print ($8 + 0 > 0.9 && $8 != "nan") }' judged.tsv)" 1 "the probe that comes with the source names them"
 found=$(distances cifar10:first.bin cifar10:noise16.bin cifar10:noise32.bin cifar10:noise64.bin --dataset cifar10:noise0.bin)

@@ -14,6 +14,10 @@ is "$status" 0 "a probe is fitted: $err"
 is "$("$orw" judge mnist:test --count 251 --judge small --probe digits.json | last right | awk '{ print ($1 > 0.2) }')" 1 \
     "even on random features it names other digits twice as well as chance"
 like "$("$orw" judge sprites:1:4 --judge small)" "nan.nan.nan.nan.nan" "CIFAR-10's is not taken for another encoder"
+judged() { "$orw" judge mnist:test --count 7 --judge small --probe digits.json --each "$@"; }
+is "$(judged --jobs 3 --precision int16)" "$(judged --jobs 1 --precision int16)" "three cores judge as one"
+[ "$(judged --precision f32)" != "$(judged --precision int16)" ]
+report $? "in the precision that is asked for"
 fails "cifar10: found a probe for another encoder" "and is refused by name" "$orw" judge sprites:1:4 --judge small --probe cifar10
 fails "found 'dog', expected a class of the probe: 0, 1, " "a class that it has not" "$orw" judge sprites:1:4 --judge small --probe digits.json --class dog
 fails "each: found no probe" "classes without a probe" "$orw" judge sprites:1:4 --judge small --each
@@ -38,8 +42,8 @@ is $? 0 "a driver measures it" || cat log
 is "$(evaluation one | last dino_distance dino_variety dino_class_variety dino_share | tr " " "\n" | grep -c "[1-9]")" 4 "in numbers"
 is "$(evaluation three)" "$(evaluation one)" "three ranks as one"
 is "$(evaluation one | last dino_variety dino_class_variety dino_classes dino_sure dino_share)" \
-    "$("$orw" judge $samples --judge small --probe digits.json --class 3 | last variety class_variety classes sure share)" "what orw judge says of the stored samples"
-is "$(evaluation one | last dino_distance)" "$("$orw" distance $samples --judge small --dataset mnist:test --set data.size=16 --count 101 | last frechet)" "and orw distance"
+    "$("$orw" judge $samples --judge small --probe digits.json --class 3 --precision f32 | last variety class_variety classes sure share)" "what orw judge says of the stored samples"
+is "$(evaluation one | last dino_distance)" "$("$orw" distance $samples --judge small --dataset mnist:test --set data.size=16 --set model.precision=f32 --count 101 | last frechet)" "and orw distance"
 is "$("$orw" judge $samples --judge small --probe digits.json --each | awk '$3 == 3 { n++ } END { printf "%.5g", n / 32 }')" "$(evaluation one | last dino_share)" "image by image, too"
 "$orw" probe mnist:test digits.json --judge small --count 100 && tune 1 --out one
 exists one/finetune/runs/base.replaced-1 "another probe in the same file: measured again"

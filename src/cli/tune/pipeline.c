@@ -46,7 +46,13 @@ static int export_policy(const char *out, const tune_run *run, const tune_card *
     const char *fresh = ORW_FORMAT("%s/." TUNE_PIPELINE "/", out);
     orw_log("exporting the policy for diffusers");
     remove_export(fresh);
-    int status = orw_jobs_capture((const char *const[]){run->orw, "export-weights", policy, fresh, NULL}, NULL);
+    const char *const command[] = {run->orw,      "export-weights",
+                                   policy,        fresh,
+                                   "--samples",   ORW_FORMAT("%s/samples/final.h5", run->folder),
+                                   "--jobs",      run->jobs,
+                                   "--precision", run->precision,
+                                   NULL};
+    int status = orw_jobs_capture(command, NULL);
     /* The card marks the folder as ours, and names the policy only when its files are there. */
     if (status == 0) status = orw_cli_status(orw_make_directories(folder));
     if (status == 0) status = orw_cli_status(orw_tune_write_card(folder, card, "unknown"));

@@ -53,14 +53,16 @@ static bool read_column(const char *table, const char *name, double values[2]) {
 }
 
 typedef struct judging {
-    const char *orw, *before, *after;
+    const tune_run *run;
+    const char *before, *after;
     char *table;
     bool selected; /* `before` has selected samples of the base model */
 } judging;
 
 #define ASK(self, command, ...)                                                                                        \
-    orw_jobs_capture((const char *const[]){(self)->orw, command, (self)->before, (self)->after, __VA_ARGS__, NULL},    \
-                     &(self)->table)
+    orw_jobs_capture(                                                                                                  \
+        (const char *const[]){(self)->run->orw, command, (self)->before, (self)->after, __VA_ARGS__, NULL},            \
+        &(self)->table)
 
 static void tell_distance(const judging *self, const char *column, const char *to, char text[ORW_FORMATTED]) {
     double distance[2];
@@ -105,15 +107,18 @@ static int judge(judging *self, const orw_dictionary *keys, const orw_samples *s
         if (many && (status = ASK(self, "alike", "--dataset", own->real, "--judge", own->judge)) == 0)
             tell_distance(self, "alike", ORW_FORMAT("real %s of the same classes", own->noun), text);
     } else if (has_dino && strncmp(data, "folder:", 7) == 0) {
-        if (many && (status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count", "64",
-                                  "--set", ORW_FORMAT("data.size=%d", samples->height), "--set",
-                                  ORW_FORMAT("data.colour=%s", colour                   ? colour
-                                                               : samples->channels == 1 ? "grey"
-                                                                                        : "rgb"))) == 0)
+        if (many &&
+            (status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count", "64", "--jobs",
+                          self->run->jobs, "--set", ORW_FORMAT("model.precision=%s", self->run->precision), "--set",
+                          ORW_FORMAT("data.size=%d", samples->height), "--set",
+                          ORW_FORMAT("data.colour=%s", colour                   ? colour
+                                                       : samples->channels == 1 ? "grey"
+                                                                                : "rgb"))) == 0)
             tell_distance(self, "frechet", "your pictures in DINOv2's features", text);
     } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
         if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
-        if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10")) == 0)
+        if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10", "--jobs", self->run->jobs, "--precision",
+                                      self->run->precision)) == 0)
             tell_confidence(self, samples->count, text);
     }
     return status;
@@ -126,7 +131,7 @@ static int judge_selection(const tune_settings *settings, const orw_samples *sam
     int status = orw_cli_status(orw_tune_select(run, &selection));
     if (status != 0 || selection.effective < FEWEST_SELECTED) return status;
     const char *selected = ORW_FORMAT("%s/selected.npy", run->folder), *tuned = ORW_FORMAT("%s/tuned.npy", run->folder);
-    judging self = {run->orw, ORW_FORMAT("npy:%s", selected), ORW_FORMAT("npy:%s", tuned), NULL, true};
+    judging self = {run, ORW_FORMAT("npy:%s", selected), ORW_FORMAT("npy:%s", tuned), NULL, true};
     status = orw_cli_status(orw_tune_write_selected(run, &selection, selected, tuned));
     if (status == 0) status = judge(&self, settings->keys, samples, run->selected_quality);
     free(self.table);
@@ -161,7 +166,7 @@ static orw_status tell_blanks(const judging *self, char text[ORW_FORMATTED]) {
 }
 
 int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
-    judging self = {run->orw, ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
+    judging self = {run, ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
                     ORW_FORMAT("%s/samples/final.h5", run->folder), NULL, false};
     ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
     ORW_LOCAL(orw_samples_free_rows) orw_sheet *arrays = NULL;

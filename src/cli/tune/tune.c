@@ -214,7 +214,7 @@ static int tune(const tune_request *request, tune_settings *settings) {
     if (!orw) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "/proc/self/exe: %s", strerror(errno)));
     if (!request->out || !*request->out)
         return orw_cli_status(orw_error(ORW_ERR_INPUT, "orw tune: found no --out, expected a folder for the results"));
-    tune_run run = {.orw = orw};
+    tune_run run = {.orw = orw, .jobs = ORW_FORMAT("%d", request->jobs)};
     ORW_LOCAL(orw_tune_unlock) int lock = -1;
     ORW_LOCAL(orw_schema_corrections_clear) orw_schema_corrections corrections = {0};
     orw_status chosen = orw_tune_lock(request->out, false, &lock);
@@ -234,6 +234,8 @@ static int tune(const tune_request *request, tune_settings *settings) {
         orw_log("log: %s/run.h5, which `orw watch %s` follows", run.folder, ORW_SHELL_WORD(request->out));
     if (status == 0) status = configure_and_run(request, settings, &run);
     if (status != 0 || request->prepare) return status;
+    const char *precision = orw_dictionary_get(settings->keys, "model.precision");
+    run.precision = precision ? precision : "auto";
     status = orw_tune_write_outputs(request, settings, &run);
     return status != 0 ? status : orw_cli_status(orw_tune_print_summary(request, settings, &run));
 }

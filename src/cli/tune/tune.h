@@ -43,9 +43,10 @@ typedef struct tune_settings {
 
 /* The run that the settings describe. */
 typedef struct tune_run {
-    const char *orw;          /* this program */
-    char folder[ORW_OUTPUT];  /* its results */
-    char control[ORW_OUTPUT]; /* those of its control; empty: it has none */
+    const char *orw;              /* this program */
+    const char *jobs, *precision; /* the values of those options, for its commands that judge and export */
+    char folder[ORW_OUTPUT];      /* its results */
+    char control[ORW_OUTPUT];     /* those of its control; empty: it has none */
     bool complete;
     bool control_left;                    /* the control was not complete when this command began */
     bool resumed;                         /* it starts from a checkpoint, or from the end of a shorter run */
