@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# tune_target.t - --best-of of orw tune: the keys that it stands for, earlier folders, and the summary's lines.
+# tune_target.t - --best-of of orw tune: the keys that it stands for, and the summary's lines.
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
 keys() { # keys 'KEY...' ARGUMENT...: their values in tune.conf
@@ -13,16 +13,11 @@ target='weight.best_of weight.base_ess finetune.target_distance'
 is "$(keys "$target finetune.patience" digits-latent brightness)" "16 0.05 0 5" "a latent flow has a target"
 is "$(keys "$target finetune.patience" digits-latent brightness --best-of 50 --calls 9000)" "50 0.05 0 0" "--best-of moves it, and --calls are spent"
 is "$(keys "$target" digits-latent brightness --best-of 0)" "0 0.05 0" "0 lifts it, and no distance takes its place"
-is "$(keys "$target" digits-latent brightness --set run.main.method=raft)" "0 none 0.32" "another method goes without"
+is "$(keys "$target" digits-latent brightness --set run.main.method=raft)" "none none 0.32" "another method goes without"
 is "$(keys "$target" digits-latent brightness --best-of 8 --alpha 0.3)" "8 0 0" "an --alpha beside it holds in every round"
 is "$(keys "$target" digits brightness)" "none none 0.03" "a flow in pixels has none"
 is "$(keys "$target weight.base_samples" digits brightness --best-of 8)" "8 none 0 256" "unless it is asked for"
 fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/beams.csv" brightness --best-of 8 --out refused
-
-keys '' digits-latent brightness --set run.main.method=raft > log
-sed -i '/^weight.best_of/d' planned/tune.conf
-is "$(keys "$target" digits-latent brightness)" "none none 0.32" "a folder from before the target keeps its defaults"
-is "$(keys "$target" digits-latent jpeg_size)" "16 0.05 0" "but not for another reward"
 
 mkdir broken # the report fails, which saves its time
 ln -s /bin/false broken/perl

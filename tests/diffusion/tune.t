@@ -1,5 +1,5 @@
 # shellcheck shell=sh
-# tune.t - orw tune on a diffusion model: the folder for diffusers, and whose defaults a folder has.
+# tune.t - orw tune on a diffusion model: the folder for diffusers, and its defaults.
 . "$ORW_ROOT/tests/tap.sh"
 orw=$BUILD/bin/orw
 cp -r "$ORW_ROOT/tests/diffusion/noise" model
@@ -55,7 +55,7 @@ is "$(grep -e base_model -e models-- cached/pipeline/README.md)" "base_model: an
 tune --out wider --set finetune.blend_until=0.1 > log 2>&1
 base=wider/policy.h5
 run tune --out further
-is "$status $(grep blend_until further/tune.conf)" "0 finetune.blend_until = 0.1" "a tuned model keeps its blend, which was wider in 0.4.0"
+is "$status $(grep ^finetune.blend_until further/tune.conf)" "0 finetune.blend_until = 0.1" "a tuned model keeps its blend, which was wider in 0.4.0"
 run tune --out further --set finetune.blend_until=0
 like "$(grep Weights further/pipeline/README.md)" distilled "and its card says so, whatever the key"
 base=digits-latent
@@ -71,7 +71,7 @@ like "$status $(cmp kept o/$weights)$(grep pipeline tap.err)" '^0 warning: .*not
 variate() { sed -n 's/^\(weight.control_variate\|finetune.solver_steps\) = //p' "$1/tune.conf" | xargs; }
 
 like "$(variate o)" '^1\.[0-9]* [1-9]$' "a new folder has few steps and the control variate"
-like "$(grep -E 'control_limit|decay_rounds' o/tune.conf | sort | xargs)" 'decay_rounds = [1-9].*control_limit = clip$' "and what keeps a long run stable"
+like "$(grep -E 'control_limit = |decay_rounds = ' o/tune.conf | sort | xargs)" 'decay_rounds = [1-9].*control_limit = clip$' "and what keeps a long run stable"
 run tune --out plain --prepare --set weight.control_variate=0 --set finetune.final_share=1
 is "$status $(grep -cE 'control_limit = none|decay_rounds = 0|projection = 0$' plain/tune.conf)" "0 3" "but not beside the user's own loss and decay"
 run tune --out solver --prepare --set solver.kind=euler
@@ -82,24 +82,10 @@ like "$(variate method)" ' 0$' "and so does another method"
 if [ -d "${ORW_DATA:-$ORW_ROOT/data}/models/siglip-base" ]; then
     score() { "$orw" tune ./model --text "a photo of an animal" --prepare "$@" > log 2>&1 && sed -n 's/^clip.score = //p; s/^clip.against.*/rivals/p' "$2/tune.conf" | xargs; }
     is "$(score --out text), $(score --out cosine --set clip.score=cosine)" "contrast rivals, cosine" "a text has rivals, unless the user chooses its score"
-    warns() { score "$@" > /dev/null && grep -c 'mode collapse' log; }
-    is "$(warns --out usual --calls 1000) $(warns --out long --calls 3000) $(warns --out held --calls 3000 --alpha 0.3)" "0 1 0" \
-        "a long run for a text without a regulariser gets a warning"
-    is "$(warns --out rounds --set finetune.rounds=30) $(warns --out chosen --calls 3000 --alpha 0)" "1 0" \
-        "however its length is set, unless the user has chosen alpha"
     is "$(score --out named --set clip.model=siglip-base)" "contrast rivals" "and not just its model"
 else
     skip "siglip-base has not been fetched"
 fi
-mkdir earlier
-{ head -n 1 o/tune.conf && printf 'reward = brightness\nbase.init = moved/model\n'; } > earlier/tune.conf
-cp -r earlier other
-sed -i 's/brightness/jpeg_size/' other/tune.conf
-run tune --out other --prepare
-is "$(variate other)" "$(variate o)" "another run in a folder of 0.4.0 gets today's defaults"
-run tune --out earlier --prepare
-run tune --out earlier --prepare
-is "$status $(variate earlier)$(grep target_ess earlier/tune.conf)" "0 weight.target_ess = 0.08" "the run that 0.4.0 began keeps that version's defaults"
 
 base=model/unet/diffusion_pytorch_model.safetensors
 fails 'orw import' "weights alone are sent to the import" tune --out refused

@@ -4,7 +4,7 @@
 orw=$BUILD/bin/orw launcher=''
 tune() {
     # shellcheck disable=SC2086 # the launcher has options
-    $launcher "$orw" run "$ORW_ROOT/examples/migrate-0.4/latent.conf" --set reward=brightness --set finetune.batch=20 --set finetune.minibatch=4 \
+    $launcher "$orw" run "$ORW_ROOT/tests/latent.conf" --set reward=brightness --set finetune.batch=20 --set finetune.minibatch=4 \
         --set finetune.updates_per_round=2 --set finetune.rounds=5 --set finetune.final_share=1 --set evaluate.count=4 --set solver.steps=1 \
         --set finetune.target_distance=0 --set weight.target_ess=0 --set weight.best_of=16 --set weight.base_samples=50 "$@"
 }

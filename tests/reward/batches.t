@@ -29,7 +29,7 @@ try() {
     rm -f calls
     name=$1
     shift
-    "$BUILD/bin/finetune" "$ORW_ROOT/examples/migrate-0.4/latent.conf" --out "$name" --stage rewards --set evaluate.count=4 --set "reward=python:score.py:$name" "$@"
+    "$BUILD/bin/finetune" "$ORW_ROOT/tests/latent.conf" --out "$name" --stage rewards --set evaluate.count=4 --set "reward=python:score.py:$name" "$@"
 }
 for name in centred softmax standardised; do
     run try $name

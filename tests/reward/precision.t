@@ -19,7 +19,7 @@ END
 # ---- pictures
 
 weights() { # weights NAME REWARD: the first round's, to three digits
-    "$orw" run "$ORW_ROOT/examples/migrate-0.4/latent.conf" --out "$1" --set "reward=$2" --set finetune.batch=20 --set finetune.minibatch=4 \
+    "$orw" run "$ORW_ROOT/tests/latent.conf" --out "$1" --set "reward=$2" --set finetune.batch=20 --set finetune.minibatch=4 \
         --set finetune.updates_per_round=1 --set finetune.rounds=1 --set evaluate.count=4 --set solver.steps=1 --set samples.every=1 > log 2>&1
     "$orw" export "$1"/adaptive/runs/orw-*/samples/round-000000.h5 samples | awk 'NR > 1 { printf "%.2f\n", $3 }' | xargs
 }

@@ -111,7 +111,7 @@ run score "$f:squeezed"
 is "$status $(grep -c scalar tap.err)" "0 0" "a function of a batch may squeeze its result"
 
 echo 'def reward(x, captions): return [print("class", label) or 0 for label in captions]' > classes.py
-run "$BUILD/bin/orw" run "$ORW_ROOT/examples/migrate-0.4/diffusion.conf" --out classes --stage rewards --set reward=python:classes.py \
+run "$BUILD/bin/orw" run "$ORW_ROOT/tests/latent.conf" --out classes --stage rewards --set reward=python:classes.py \
     --set "base.init=$ORW_ROOT/tests/diffusion/v" --set evaluate.count=8 --set solver.steps=1
 is "$status $(sed -n 's/.*: class //p' tap.err | sort -u | xargs)" "0 0 1 2" "classes without names come as their numbers" || tap_show stderr "$err"
 

@@ -58,10 +58,10 @@ orw_status orw_tune_write_keys(const char *path, const tune_settings *settings) 
     FILE *out = open_memstream(&text, &size);
     if (!out) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     fputs(TUNE_HEADING " on every call. To change it, give a copy to `orw run`.\n", out);
-    if (!settings->begun_by_0_4) fputs(TUNE_DEFAULTS "\n", out);
     print_keys(out, settings->keys, false);
     fputs("\n[run.main]\n", out);
     print_keys(out, settings->keys, true);
+    fprintf(out, "\n%s", settings->record);
     if (fclose(out) != 0) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
     return orw_replace_file(path, text, size);
 }

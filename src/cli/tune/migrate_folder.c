@@ -1,48 +1,45 @@
-/* migrate_folder.c - a run that an earlier version began keeps that version's defaults. Its tune.conf cannot serve as
- * those, since it does not tell them from the options that were given (tests/diffusion/tune.t, tests/released). */
+/* migrate_folder.c - versions 0.4.0 and 0.5.0 did not record the defaults in tune.conf, so its keys serve as those
+ * (tests/cli/tune_begun.t, tests/released). */
 #include <string.h>
+#include <strings.h>
 
-#include "base/redact.h"
-#include "base/textfile.h"
+#include "base/text.h"
 #include "tune.h"
 
-static bool has_same_name(const char *key, const char *one, const char *other) {
-    return strcmp(ORW_REDACTED(key, one ? one : ""), ORW_REDACTED(key, other ? other : "")) == 0;
+/* orw.tune had another name for the file that stands for its function. */
+static orw_status rename_function(orw_dictionary *keys) {
+    static const char file[] = "pickled_reward.py";
+    const char *reward = orw_dictionary_get(keys, "reward"), *name = reward ? strstr(reward, file) : NULL;
+    if (!name) return ORW_OK;
+    return orw_dictionary_set(keys, "reward", "%.*sfunction.py%s", (int)(name - reward), reward, name + strlen(file));
 }
 
-/* Its source and its reward may have moved since. */
-orw_status orw_tune_migrate_folder(const tune_request *request, const orw_dictionary *now, tune_settings *settings) {
-    const char *path = ORW_FORMAT("%s/tune.conf", request->out), *source = request->source;
-    ORW_LOCAL(orw_free) char *text = NULL;
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *then = NULL;
-    if (orw_text_read(path, 1 << 20, &text) != ORW_OK || !strstr(text, TUNE_HEADING) ||
-        (strstr(text, TUNE_DEFAULTS) && strstr(text, "\nweight.best_of = ")))
-        return ORW_OK;
-    ORW_CALL(orw_dictionary_create(&then));
-    const orw_status status = orw_tune_read_keys(path, then);
-    if (status != ORW_OK) return strstr(text, TUNE_DEFAULTS) ? ORW_OK : status; /* a damaged file is rewritten */
-    const char *data = orw_dictionary_get(then, "data.set"), *colon = data ? strchr(data, ':') : NULL;
-    if (strncmp(source, "table:", 6) == 0 || strncmp(source, "folder:", 7) == 0) source = strchr(source, ':') + 1;
-    bool found = has_same_name("base.init", source, orw_dictionary_get(then, "base.init")) ||
-                 (colon && has_same_name("base.init", source, colon + 1));
-    for (const char *const *key = (const char *const[]){"reward", "reward.text", NULL}; *key; key++)
-        found &=
-            request->keep_scores || has_same_name(*key, orw_dictionary_get(now, *key), orw_dictionary_get(then, *key));
-    settings->begun_by_0_4 = found && !strstr(text, TUNE_DEFAULTS);
-    settings->begun_without_target = found;
-    return ORW_OK;
+orw_status orw_tune_migrate_folder(const char *text, tune_folder *folder) {
+    folder->of_0_4 = !strstr(text, "\n# The defaults are those of version 0.5.");
+    ORW_CALL(rename_function(folder->keys));
+    return orw_dictionary_add(folder->defaults, folder->keys);
 }
 
-const char *orw_tune_migrate_defaults(const char *name) {
-    static const char *const files[][2] = {{"tune-folder", "migrate-0.4/folder"},
-                                           {"tune-latent", "migrate-0.4/latent"},
-                                           {"tune-pixels", "migrate-0.4/pixels"},
-                                           {"tune-diffusion", "migrate-0.4/diffusion"},
-                                           {"tune-text", "migrate-0.4/diffusion"}};
-    for (size_t i = 0; i < sizeof files / sizeof *files; i++) {
-        if (strcmp(files[i][0], name) != 0) continue;
-        orw_log("this run keeps the defaults of version 0.4.0; another --out gets those that damage the pictures less");
-        return files[i][1];
+static orw_status migrate_0_4(orw_dictionary *defaults) {
+    const char *clamp = orw_dictionary_get(defaults, "finetune.clamp"),
+               *data = orw_dictionary_get(defaults, "data.set");
+    if (clamp && strcasecmp(clamp, "true") == 0)
+        orw_warn("version 0.4.0 evaluated pictures with pixels beyond -1 and 1; if those mislead your reward, the "
+                 "comparison in this folder is wrong, and another --out gives the right one");
+    /* It took a last column `reward` for a design variable. */
+    return data && begins_with(data, "table:") ? orw_dictionary_set(defaults, "data.drop", "%s", "") : ORW_OK;
+}
+
+orw_status orw_tune_migrate_defaults(const orw_dictionary *todays, tune_folder *folder) {
+    /* Only the command line has ever changed these, so they do not outlast their options. */
+    static const char *const options[] = {
+        "reward",          "reward.text",       "run.main.seed",      "base.prompts", "python.interpreter",
+        "data.fix",        "data.types",        "data.drop",          "data.scores",  "experiment.name",
+        "checkpoint.keep", "checkpoint.rounds", "finetune.call_limit"};
+    for (size_t i = 0; i < sizeof options / sizeof *options; i++) {
+        const char *value = orw_dictionary_get(todays, options[i]);
+        if (value) ORW_CALL(orw_dictionary_set(folder->defaults, options[i], "%s", value));
+        if (!value) orw_dictionary_remove(folder->defaults, options[i]);
     }
-    return name;
+    return folder->of_0_4 ? migrate_0_4(folder->defaults) : ORW_OK;
 }

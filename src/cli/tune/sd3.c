@@ -1,7 +1,6 @@
 /* sd3.c - the keys of `orw tune` for an imported Stable Diffusion 3, which has a driver of its own. */
 #include <string.h>
 
-#include "base/home.h"
 #include "tune.h"
 
 /* The names are those that `orw import` gives. */
@@ -13,8 +12,7 @@ orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path
                          "%s: found a Stable Diffusion 3 without prompts, expected --prompts with those to draw from",
                          request->source);
     settings->lora = true;
-    orw_format(settings->defaults, "%s/examples/sd3.conf", orw_source_directory());
-    ORW_CALL(orw_tune_read_keys(settings->defaults, settings->keys));
+    settings->kind = "sd3";
     ORW_CALL(orw_dictionary_set(settings->keys, "sd3.model", "%s", path));
     ORW_CALL(orw_dictionary_set(settings->keys, "sd3.decoder", "%.*s.decoder.h5", stem, path));
     return orw_dictionary_set(settings->keys, "sd3.prompts", "%s", request->prompts);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/mman.h>
 
 #include "../table.h"
 #include "base/home.h"
@@ -21,23 +22,6 @@
 #include "store/store.h"
 #include "tune.h"
 
-typedef enum task { TABLE, FOLDER, LATENT, PIXELS, DIFFUSION, TEXT, TORCH, TORCH_MEDIUM, TORCH_LARGE } task;
-
-static orw_status read_defaults(task of, tune_settings *settings) {
-    static const char *const names[] = {[TABLE] = "designs",
-                                        [FOLDER] = "tune-folder",
-                                        [LATENT] = "tune-latent",
-                                        [PIXELS] = "tune-pixels",
-                                        [DIFFUSION] = "tune-diffusion",
-                                        [TEXT] = "tune-text",
-                                        [TORCH] = "tune-torch",
-                                        [TORCH_MEDIUM] = "tune-torch-medium",
-                                        [TORCH_LARGE] = "tune-torch-large"};
-    orw_format(settings->defaults, "%s/examples/%s.conf", orw_source_directory(),
-               settings->begun_by_0_4 ? orw_tune_migrate_defaults(names[of]) : names[of]);
-    return orw_tune_read_keys(settings->defaults, settings->keys);
-}
-
 /* ---------------------------------------------------------------- the source ------------------------------------ */
 
 /* Is the reward the text alone, with the score whose scale the defaults know? */
@@ -48,20 +32,16 @@ static bool is_plain_text(const tune_request *request, const orw_dictionary *giv
 }
 
 /* Another CPU may round a rate to its neighbour, which must not make the folder's run stale. */
-static orw_status set_rate(const char *out, double rate, orw_dictionary *keys) {
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *stored = NULL;
-    ORW_CALL(orw_dictionary_create(&stored));
-    const char *path = ORW_FORMAT("%s/tune.conf", out);
-    const char *earlier = orw_file_exists(path) && orw_tune_read_keys(path, stored) == ORW_OK
-                              ? orw_dictionary_get(stored, "finetune.rate")
-                              : NULL;
+static orw_status set_rate(const tune_folder *folder, double rate, orw_dictionary *keys) {
+    const char *earlier = orw_dictionary_get(folder->keys, "finetune.rate");
     if (earlier && fabs(log(atof(earlier) / rate)) < 0.2)
         return orw_dictionary_set(keys, "finetune.rate", "%s", earlier);
     return orw_dictionary_set(keys, "finetune.rate", "%.2g", rate);
 }
 
 /* The defaults go by what one pass of one sample costs. */
-static orw_status start_from_torch(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
+static orw_status start_from_torch(const tune_request *request, const orw_dictionary *given, const tune_folder *folder,
+                                   tune_settings *settings) {
     ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
@@ -75,12 +55,12 @@ static orw_status start_from_torch(const tune_request *request, const orw_dictio
     ORW_CALL(orw_dictionary_real(about, "torch.operations", 0, &operations));
     settings->lora = orw_dictionary_get(about, "torch.lora");
     orw_log("engine: %s runs the model", orw_dictionary_get(about, "torch"));
-    const task size = operations < 1e7 ? TORCH : operations < 2e9 ? TORCH_MEDIUM : TORCH_LARGE;
-    ORW_CALL(read_defaults(size, settings));
+    const bool small = operations < 1e7;
+    settings->kind = small ? "tune-torch" : operations < 2e9 ? "tune-torch-medium" : "tune-torch-large";
     if (!orw_dictionary_get(given, "finetune.rate")) {
         /* A small network learns from many samples of the base model, where a high rate cannot cause drift. */
-        ORW_CALL(orw_tune_choose_rate(network, values, size == TORCH ? 0.3 : 0.1, &rate));
-        ORW_CALL(set_rate(request->out, rate, settings->keys));
+        ORW_CALL(orw_tune_choose_rate(network, values, small ? 0.3 : 0.1, &rate));
+        ORW_CALL(set_rate(folder, rate, settings->keys));
     }
     orw_torch_close(); /* the ranks need its memory */
     return orw_dictionary_set(settings->keys, "base.init", "%s%s", orw_model_is_bare_name(request->source) ? "./" : "",
@@ -102,13 +82,11 @@ static orw_status start_from_model(const tune_request *request, const orw_dictio
     /* Arrays are as unbounded as latents, and take their defaults. */
     const bool latent = orw_network_autoencoder(network, values).network ||
                         orw_space_resolve((orw_space){.flow = network}).kind->arrays;
-    settings->latent = latent;
     settings->diffusion = !latent && orw_network_is_diffusion(network);
-    ORW_CALL(read_defaults(latent                          ? LATENT
-                           : !settings->diffusion          ? PIXELS
-                           : is_plain_text(request, given) ? TEXT
-                                                           : DIFFUSION,
-                           settings));
+    settings->kind = latent                          ? orw_tune_kind_of_latents(given)
+                     : !settings->diffusion          ? "tune-pixels"
+                     : is_plain_text(request, given) ? "tune-text"
+                                                     : "tune-diffusion";
     const double blend = orw_network_blend_until(network); /* a tuned model can only keep its own */
     if (blend > 0) ORW_CALL(orw_dictionary_set(settings->keys, "finetune.blend_until", "%.7g", blend));
     /* base.init takes a bare word for a name, even if there is such a file. */
@@ -118,7 +96,7 @@ static orw_status start_from_model(const tune_request *request, const orw_dictio
 
 static orw_status start_from_data(const char *kind, const char *path, tune_settings *settings) {
     settings->table = strcmp(kind, "table") == 0;
-    ORW_CALL(read_defaults(settings->table ? TABLE : FOLDER, settings));
+    settings->kind = settings->table ? "designs" : "tune-folder";
     return orw_dictionary_set(settings->keys, "data.set", "%s:%s", kind, path);
 }
 
@@ -136,12 +114,13 @@ static orw_status check_imported(const char *source, const char *path) {
                      source, class);
 }
 
-static orw_status set_source(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
+static orw_status set_source(const tune_request *request, const orw_dictionary *given, const tune_folder *folder,
+                             tune_settings *settings) {
     const char *source = request->source;
     char path[ORW_OUTPUT];
     if (strncmp(source, "table:", 6) == 0) return start_from_data("table", source + 6, settings);
     if (strncmp(source, "folder:", 7) == 0) return start_from_data("folder", source + 7, settings);
-    if (orw_is_torch_source(source)) return start_from_torch(request, given, settings);
+    if (orw_is_torch_source(source)) return start_from_torch(request, given, folder, settings);
     /* A user's folder called "photos" is not the model of that name. The Hub's cache has refs/main. */
     const bool model = orw_is_pipeline(source) || *orw_pipeline_class(source, (char[ORW_JSON_TEXT]){""}) ||
                        orw_file_exists(ORW_FORMAT("%s/model_index.json", source)) ||
@@ -254,16 +233,10 @@ static orw_status set_options(const tune_request *request, tune_settings *settin
     ORW_CALL(set_list(keys, "data.types", &request->types));
     for (int i = 0; i < request->drop.count; i++) ORW_CALL(drop_column(keys, request->drop.texts[i]));
     if (request->scores) ORW_CALL(orw_dictionary_set(keys, "data.scores", "%s", request->scores));
-    if (request->seed) ORW_CALL(orw_dictionary_set(keys, "run.main.seed", "%s", request->seed));
-    if (request->alpha) {
-        ORW_CALL(orw_dictionary_set(keys, "finetune.target_distance", "0"));
-        ORW_CALL(orw_dictionary_set(keys, "run.main.alpha", "%s", request->alpha));
-    }
     ORW_CALL(orw_dictionary_set(keys, "experiment.name", "tune"));
     return orw_dictionary_set(keys, "checkpoint.keep", "true");
 }
 
-/* A key cannot just be removed, since the plan would still find it in the file of defaults. */
 static orw_status replace_key(orw_dictionary *keys, const char *key, const char *value) {
     return orw_dictionary_get(keys, key) ? orw_dictionary_set(keys, key, "%s", value) : ORW_OK;
 }
@@ -327,43 +300,39 @@ static orw_status set_image_budget(const tune_request *request, tune_settings *s
     return orw_dictionary_set(settings->keys, settings->length_key, "%d", rounds);
 }
 
-/* The defaults for a text have no regulariser, which suits only a run of about their length. */
-static orw_status warn_of_collapse(const tune_request *request, const orw_dictionary *keys, int default_rounds) {
-    const char *alpha = orw_dictionary_get(keys, "run.main.alpha");
-    int rounds = 0;
-    ORW_CALL(orw_dictionary_int(keys, "finetune.rounds", 0, &rounds));
-    if (request->text && !request->alpha && alpha && strcmp(alpha, "0") == 0 && rounds > 2 * default_rounds)
-        orw_warn("%d rounds at alpha = 0 can end in mode collapse; a new run with --alpha 0.3 keeps more diversity",
-                 rounds);
-    return ORW_OK;
-}
+/* ---------------------------------------------------------------- all together ---------------------------------- */
 
-static orw_status find_earlier_run(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *now = NULL;
-    if (!orw_file_exists(ORW_FORMAT("%s/tune.conf", request->out))) return ORW_OK;
-    ORW_CALL(orw_dictionary_create(&now));
-    ORW_CALL(set_reward(request, now));
-    ORW_CALL(orw_dictionary_add(now, given));
-    return orw_tune_migrate_folder(request, now, settings);
+/* The keys that options name, among which --set has the last word. */
+static orw_status read_given(const tune_request *request, orw_dictionary *given) {
+    if (request->seed) ORW_CALL(orw_dictionary_set(given, "run.main.seed", "%s", request->seed));
+    if (request->alpha) {
+        ORW_CALL(orw_dictionary_set(given, "finetune.target_distance", "0"));
+        ORW_CALL(orw_dictionary_set(given, "run.main.alpha", "%s", request->alpha));
+    }
+    ORW_CALL(orw_tune_assign_keys(&request->set, given));
+    if (request->best_of >= 0) ORW_CALL(orw_dictionary_set(given, "weight.best_of", "%d", request->best_of));
+    if (!request->prompts || orw_model_text_input(request->source) == ORW_READS_ENCODED) return ORW_OK;
+    return set_prompts(request->prompts, given);
 }
 
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
-    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL;
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL, *now = NULL;
+    ORW_LOCAL(orw_tune_folder_clear) tune_folder folder = {0};
     ORW_CALL(orw_dictionary_create(&settings->keys));
     ORW_CALL(orw_dictionary_create(&given));
-    ORW_CALL(orw_tune_assign_keys(&request->set, given));
-    if (request->prompts && orw_model_text_input(request->source) != ORW_READS_ENCODED)
-        ORW_CALL(set_prompts(request->prompts, given));
-    ORW_CALL(find_earlier_run(request, given, settings));
-    ORW_CALL(set_source(request, given, settings));
-    ORW_CALL(orw_tune_set_target(request, given, settings));
+    ORW_CALL(orw_dictionary_create(&now));
+    orw_format(settings->defaults, "/proc/self/fd/%d", memfd_create("no keys", 0));
+    ORW_CALL(read_given(request, given));
+    ORW_CALL(orw_tune_read_folder(request->out, &folder));
+    ORW_CALL(set_source(request, given, &folder, settings));
     ORW_CALL(set_reward(request, settings->keys));
+    ORW_CALL(orw_dictionary_add(now, settings->keys));
+    ORW_CALL(orw_dictionary_add(now, given));
+    ORW_CALL(orw_tune_take_defaults(request, now, &folder, settings));
+    const bool drops = settings->table && !orw_dictionary_get(settings->keys, "data.drop"); /* unless defaults choose */
+    ORW_CALL(orw_tune_set_target(request, given, settings));
     ORW_CALL(set_options(request, settings));
-    int default_rounds = 0;
-    ORW_CALL(orw_dictionary_int(settings->keys, "finetune.rounds", 0, &default_rounds));
     ORW_CALL(set_keys(given, settings));
-    if (settings->table && !settings->begun_by_0_4) ORW_CALL(drop_results(settings->keys));
-    if (settings->table) return set_table_budget(request->calls, settings);
-    ORW_CALL(set_image_budget(request, settings));
-    return warn_of_collapse(request, settings->keys, default_rounds);
+    if (drops) ORW_CALL(drop_results(settings->keys));
+    return settings->table ? set_table_budget(request->calls, settings) : set_image_budget(request, settings);
 }

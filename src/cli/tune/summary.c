@@ -203,10 +203,6 @@ orw_status orw_tune_save_summary(const tune_request *request, const tune_setting
 }
 
 orw_status orw_tune_print_summary(const tune_request *request, const tune_settings *settings, const tune_run *run) {
-    const char *clamp = orw_dictionary_get(settings->keys, "finetune.clamp");
-    if (settings->begun_by_0_4 && clamp && strcasecmp(clamp, "true") == 0)
-        orw_warn("version 0.4.0 evaluated pictures with pixels beyond -1 and 1; if those mislead your reward, the "
-                 "comparison below is wrong, and another --out gives the right one");
     putchar('\n');
     ORW_CALL(print_comparison(stdout, request, settings, run));
     printf("%-15s%s/%s, beside policy.h5%s\n", "results", request->out,

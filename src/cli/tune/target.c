@@ -3,16 +3,22 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "base/home.h"
 #include "tune.h"
 
-static bool has_any(const orw_dictionary *given, const char *keys) {
+/* Is one of `keys` given? With `defaults`, only another value than theirs counts. */
+static bool has_any(const orw_dictionary *given, const orw_dictionary *defaults, const char *keys) {
     for (int i = 0; i < orw_dictionary_size(given); i++) {
         const char *key, *value;
         orw_dictionary_at(given, i, &key, &value);
-        if (orw_is_choice(keys, key)) return true;
+        const char *usual = defaults ? orw_dictionary_get(defaults, key) : NULL;
+        if (orw_is_choice(keys, key) && !(usual && strcmp(usual, value) == 0)) return true;
     }
     return false;
+}
+
+static bool is_positive(const orw_dictionary *keys, const char *key) {
+    const char *value = orw_dictionary_get(keys, key);
+    return value && atof(value) > 0;
 }
 
 /* Does the user choose the weights in another way? */
@@ -20,36 +26,19 @@ static bool has_other_weights(const orw_dictionary *given) {
     const char *method = orw_dictionary_get(given, "run.main.method");
     const char *limit = orw_dictionary_get(given, "weight.control_limit");
     return (method && strcmp(method, "orw") != 0) || (limit && strcmp(limit, "local") == 0) ||
-           has_any(given, "weight.tau|finetune.calls");
+           has_any(given, NULL, "weight.tau|finetune.calls");
 }
 
 /* Or what holds the run back, or the loss? Rounds on the base model's samples would ignore that. */
-static bool has_other_loss(const tune_request *request, const orw_dictionary *given) {
-    return request->alpha || has_any(given, "run.main.alpha|weight.target_ess|finetune.target_distance|"
-                                            "weight.control_variate|weight.control_limit|weight.normalise");
+static bool has_other_loss(const orw_dictionary *given, const orw_dictionary *defaults) {
+    return has_any(given, defaults,
+                   "run.main.alpha|weight.target_ess|finetune.target_distance|weight.control_variate|"
+                   "weight.control_limit|weight.normalise");
 }
 
-/* In place of those of tune-latent.conf, or of an earlier version. */
-static orw_status read_target_defaults(tune_settings *settings) {
-    ORW_LOCAL(orw_free) char *base = strdup(orw_dictionary_get(settings->keys, "base.init"));
-    if (!base) return orw_error(ORW_ERR_SYSTEM, "out of memory");
-    settings->begun_by_0_4 = false;
-    orw_dictionary_clear(settings->keys);
-    orw_format(settings->defaults, "%s/examples/tune-target.conf", orw_source_directory());
-    ORW_CALL(orw_tune_read_keys(settings->defaults, settings->keys));
-    return orw_dictionary_set(settings->keys, "base.init", "%s", base);
-}
-
-static orw_status set_for_latents(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
-    if (!orw_dictionary_get(given, "weight.best_of")) {
-        if (settings->begun_without_target && !settings->begun_by_0_4)
-            orw_log("this run keeps the defaults of version 0.5.0; another --out gets those that keep more diversity");
-        if (settings->begun_without_target) return ORW_OK;
-        if (has_other_weights(given) || has_other_loss(request, given))
-            return orw_dictionary_set(settings->keys, "weight.best_of", "0");
-    }
-    ORW_CALL(read_target_defaults(settings));
-    return has_other_loss(request, given) ? orw_dictionary_set(settings->keys, "weight.base_ess", "0") : ORW_OK;
+const char *orw_tune_kind_of_latents(const orw_dictionary *given) {
+    const bool other = has_other_weights(given) || has_other_loss(given, NULL);
+    return other && !orw_dictionary_get(given, "weight.best_of") ? "tune-latent" : "tune-target";
 }
 
 /* For defaults that have no target. It takes the place of their distance, and F gets an eighth of their samples. */
@@ -63,22 +52,27 @@ static orw_status add_target(orw_dictionary *keys) {
     return orw_dictionary_set(keys, "finetune.target_distance", "0");
 }
 
-orw_status orw_tune_set_target(const tune_request *request, orw_dictionary *given, tune_settings *settings) {
+/* Without a target, the weights still must not depend on the reward's scale. */
+static orw_status lift_target(const orw_dictionary *given, orw_dictionary *keys) {
+    ORW_CALL(orw_dictionary_set(keys, "weight.best_of", "0"));
+    if (has_other_weights(given) || orw_dictionary_get(keys, "weight.tau") || is_positive(keys, "weight.target_ess"))
+        return ORW_OK;
+    return orw_dictionary_set(keys, "weight.target_ess", "0.5");
+}
+
+orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
     orw_dictionary *keys = settings->keys;
-    if (request->best_of >= 0) ORW_CALL(orw_dictionary_set(given, "weight.best_of", "%d", request->best_of));
-    const char *asked = orw_dictionary_get(given, "weight.best_of");
-    const bool wanted = asked && strcmp(asked, "0") != 0;
+    const bool wanted = is_positive(given, "weight.best_of"), usual = is_positive(keys, "weight.best_of");
     if (settings->table && wanted)
         return orw_error(ORW_ERR_INPUT,
                          "--best-of: found the table %s, whose search looks for the best designs; expected a model or "
                          "pictures",
                          request->source);
-    if (settings->latent)
-        ORW_CALL(set_for_latents(request, given, settings));
-    else if (!orw_dictionary_get(keys, "weight.best_of"))
-        ORW_CALL(wanted ? add_target(keys) : ORW_OK);
-    else if (!asked && has_other_weights(given))
-        ORW_CALL(orw_dictionary_set(keys, "weight.best_of", "0"));
+    if (orw_dictionary_get(keys, "weight.base_ess") && has_other_loss(given, keys))
+        ORW_CALL(orw_dictionary_set(keys, "weight.base_ess", "0"));
+    if (wanted && !usual && !orw_dictionary_get(keys, "weight.base_samples")) ORW_CALL(add_target(keys));
+    if (!wanted && usual && (orw_dictionary_get(given, "weight.best_of") || has_other_weights(given)))
+        ORW_CALL(lift_target(given, keys));
     /* A length that the user has chosen is spent. */
     const bool spends = request->calls || orw_dictionary_get(given, "finetune.rounds");
     if (!spends || !orw_dictionary_get(keys, "finetune.patience")) return ORW_OK;

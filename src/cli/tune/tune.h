@@ -12,8 +12,6 @@
 #define TUNE_PIPELINE "pipeline"                         /* in --out: the folder for diffusers */
 #define TUNE_LORA     "pytorch_lora_weights.safetensors" /* in --out; load_lora_weights looks for this name */
 #define TUNE_SUMMARY  "../../summary.txt"                /* from a run's folder */
-/* A line of tune.conf. Folders without it were begun by 0.4.0, and keep its defaults. */
-#define TUNE_DEFAULTS "# The defaults are those of version 0.5."
 
 /* The command line. Texts that were not given are NULL. */
 typedef struct tune_request {
@@ -29,17 +27,23 @@ typedef struct tune_request {
 /* The keys of a configuration, by their full names. */
 typedef struct tune_settings {
     orw_dictionary *keys;
-    char defaults[ORW_FORMATTED]; /* the file that they start from */
+    const char *kind;             /* names their defaults in examples/; tune.conf stores this name */
+    char record[ORW_FORMATTED];   /* the lines of tune.conf that keep the defaults */
+    char defaults[ORW_FORMATTED]; /* a configuration without keys, for the plan */
     bool table;                   /* the samples are designs */
     bool diffusion;               /* the base model is one of diffusers */
     bool lora;                    /* adapters are trained, and go into TUNE_LORA */
-    bool latent;                  /* it is a flow of latents or arrays */
-    bool begun_without_target;    /* --out has this run, from a version without weight.best_of */
-    bool begun_by_0_4;            /* and that was 0.4.0, whose defaults it keeps */
     const char *length_key;       /* the one key that a larger budget changes */
     long calls;                   /* of the reward, at most, in a run that is not interrupted */
     orw_call_schedule schedule;   /* of pictures */
 } tune_settings;
+
+/* What tune.conf in --out says; all is empty where there is none. */
+typedef struct tune_folder {
+    orw_dictionary *keys, *defaults;
+    char kind[ORW_FORMATTED]; /* empty: an earlier version wrote the file */
+    bool of_0_4;
+} tune_folder;
 
 /* The run that the settings describe. */
 typedef struct tune_run {
@@ -60,17 +64,25 @@ typedef struct tune_run {
 /* settings.c: defaults for the kind of source, overridden by the request. The caller destroys settings->keys. */
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings);
 
-/* migrate_folder.c: has an earlier version begun this very run in --out? Sets the members begun_* of `settings`. `now`
- * has the reward and the keys that are given. */
-orw_status orw_tune_migrate_folder(const tune_request *request, const orw_dictionary *now, tune_settings *settings);
-/* The file of examples/ that a run of 0.4.0 starts from in place of `name`; both without their ending. */
-const char *orw_tune_migrate_defaults(const char *name);
+/* defaults.c. `now` has the keys of source, reward and options. */
+orw_status orw_tune_read_folder(const char *out, tune_folder *folder);
+void orw_tune_folder_clear(tune_folder *folder);
+/* Does the folder have a run of this source and reward? */
+bool orw_tune_is_begun(const tune_request *request, const orw_dictionary *now, const tune_folder *folder);
+/* Puts the defaults of settings->kind under settings->keys: the folder's own if it was begun so, or else today's. */
+orw_status orw_tune_take_defaults(const tune_request *request, const orw_dictionary *now, tune_folder *folder,
+                                  tune_settings *settings);
 
-/* sd3.c: the defaults and the files of that driver, for the model file `path`. */
+/* migrate_folder.c: for a tune.conf without defaults. The second is called if its run goes on. */
+orw_status orw_tune_migrate_folder(const char *text, tune_folder *folder);
+orw_status orw_tune_migrate_defaults(const orw_dictionary *todays, tune_folder *folder);
+
+/* sd3.c: the files of that driver, for the model file `path`. */
 orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings);
 
-/* target.c: changes the source's defaults for --best-of, and adds that to the `given` keys. */
-orw_status orw_tune_set_target(const tune_request *request, orw_dictionary *given, tune_settings *settings);
+/* target.c: the kind of defaults for a latent flow, and what the `given` keys mean for the target of any defaults. */
+const char *orw_tune_kind_of_latents(const orw_dictionary *given);
+orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary *given, tune_settings *settings);
 
 /* rate.c: for finetune.rate, from a few passes of the network. */
 orw_status orw_tune_choose_rate(const orw_network *network, float *values, double share, double *rate);
