@@ -29,7 +29,7 @@ typedef struct tune_settings {
     orw_dictionary *keys;
     const char *kind;             /* names their defaults in examples/; tune.conf stores this name */
     char record[ORW_FORMATTED];   /* the lines of tune.conf that keep the defaults */
-    char defaults[ORW_FORMATTED]; /* a configuration without keys, for the plan */
+    char defaults[ORW_FORMATTED]; /* a configuration with the driver alone, for the plan */
     bool table;                   /* the samples are designs */
     bool diffusion;               /* the base model is one of diffusers */
     bool lora;                    /* adapters are trained, and go into TUNE_LORA */
