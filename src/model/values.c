@@ -34,21 +34,21 @@ void orw_parameter_read(const orw_parameter *parameter, const float *values, siz
     orw_type_of(parameter->type)->widen(stored_at(parameter, values, first), numbers, count);
 }
 
+enum { TILE = 16 };
+
+static size_t tile_end(size_t first, size_t count) {
+    return count - first < TILE ? count : first + TILE;
+}
+
 /* to[columns, middle, rows] from from[rows, middle, columns], in tiles that use whole cache lines of both. */
 static void swap_outer_axes(const float *from, size_t rows, size_t middle, size_t columns, float *to) {
-    enum { SIDE = 16 };
-    float tile[SIDE][SIDE];
-    for (size_t top = 0; top < rows; top += SIDE)
-        for (size_t left = 0; left < columns; left += SIDE) {
-            const size_t height = rows - top < SIDE ? rows - top : SIDE,
-                         width = columns - left < SIDE ? columns - left : SIDE;
-            for (size_t m = 0; m < middle; m++) {
-                for (size_t i = 0; i < height; i++)
-                    for (size_t j = 0; j < width; j++) tile[j][i] = from[((top + i) * middle + m) * columns + left + j];
-                for (size_t j = 0; j < width; j++)
-                    for (size_t i = 0; i < height; i++) to[((left + j) * middle + m) * rows + top + i] = tile[j][i];
-            }
-        }
+    for (size_t front = 0; front < middle; front += TILE)
+        for (size_t top = 0; top < rows; top += TILE)
+            for (size_t left = 0; left < columns; left += TILE)
+                for (size_t m = front; m < tile_end(front, middle); m++)
+                    for (size_t j = left; j < tile_end(left, columns); j++)
+                        for (size_t i = top; i < tile_end(top, rows); i++)
+                            to[(j * middle + m) * rows + i] = from[(i * middle + m) * columns + j];
 }
 
 /* Matrices are stored as PyTorch has them, and nothing else is stored as anything but float32. */
