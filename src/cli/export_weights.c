@@ -35,7 +35,7 @@ static const char usage[] =
     "  --merge        of such a model the plain network that computes the same\n"
     "  --config FILE  of a Stable Diffusion 3 transformer diffusers' config.json, too\n"
     "  --base FILE    the model that a file of adapters belongs to, where it is no longer where that file says\n"
-    "  --samples FILE distil on these samples of the policy, which halves the time, if there are at least 24\n"
+    "  --samples FILE distil on these samples of the policy, if there are at least 24, and draw none\n"
     "  --precision P  of the products in distilling: auto, f32, int16 or bf16 (default auto); the weights stay "
     "float32\n"
     "  --jobs N       distil on N cores (default: all)\n";

@@ -41,10 +41,11 @@ static orw_status time_calls(orw_timed_step step, void *context, orw_tape *tape,
     return ORW_OK;
 }
 
-/* The first call at a size touches fresh memory, and counts only where a second would take too long. */
+/* The first call at a size touches fresh memory, and counts only where a second would take too long. A large network is
+ * timed on as many samples as can be afforded, since it rounds its weights once for all of them. */
 orw_status orw_cost_measure(orw_estimator *estimator, const char *name, orw_timed_step step, void *context, int most,
                             orw_unit_cost *unit) {
-    const double shortest = 0.02, usual = 0.2, longest = 2; /* seconds */
+    const double shortest = 0.02, usual = 1.5, longest = 0.2; /* seconds */
     ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
     const int few = most < 2 ? most : 2;
     double seconds = 0;
@@ -54,7 +55,7 @@ orw_status orw_cost_measure(orw_estimator *estimator, const char *name, orw_time
     ORW_CALL(time_calls(step, context, tape, few, 0, &seconds));
     const int count = (int)fmax(few, fmin(most, few * usual / seconds));
     if (count > few) ORW_CALL(time_calls(step, context, tape, count, 0, &seconds));
-    if (seconds < longest) ORW_CALL(time_calls(step, context, tape, count, shortest, &seconds));
+    if (seconds < (count > few ? longest : usual)) ORW_CALL(time_calls(step, context, tape, count, shortest, &seconds));
     estimator->timed += orw_cpu_seconds() - began;
     *unit = (orw_unit_cost){seconds / count, ((double)orw_tape_peak(tape) + orw_torch_usage().bytes - held) / count};
     return orw_cost_remember(estimator, name, *unit);
@@ -87,18 +88,21 @@ static orw_status take_step(void *context, orw_tape *tape, int count) {
 }
 
 static orw_status time_step(orw_estimator *estimator, const orw_network *network, bool muon, orw_unit_cost *unit) {
-    const size_t P = orw_network_size(network);
-    const char *name = ORW_FORMAT("optimiser %zu %d", P, muon);
+    const size_t enough = 1 << 23; /* for AdamW, since no cache holds so many */
+    const size_t all = orw_network_size(network), P = muon || all < enough ? all : enough;
+    const char *name = ORW_FORMAT("optimiser %zu %d", all, muon);
     if (orw_cost_recall(estimator, name, unit)) return ORW_OK;
     ORW_LOCAL(orw_optimiser_destroy) orw_optimiser *optimiser = NULL;
     ORW_LOCAL(orw_free)
-    float *values = orw_network_values(network), *gradient = orw_network_values(network), *room = NULL;
+    float *values = calloc(P + 1, sizeof *values), *gradient = calloc(P + 1, sizeof *gradient), *room = NULL;
     if (!values || !gradient) return orw_error(ORW_ERR_SYSTEM, "no memory for a model of %zu parameters", P);
     ORW_CALL(orw_optimiser_create(P, &optimiser));
     if (muon) ORW_CALL(orw_muon_room(network, &room));
     for (size_t i = 0; i < P; i++) gradient[i] = (float)(i % 7) - 3;
-    return orw_cost_measure(estimator, name, take_step, &(stepping){network, optimiser, values, gradient, room}, 1,
-                            unit);
+    ORW_CALL(
+        orw_cost_measure(estimator, name, take_step, &(stepping){network, optimiser, values, gradient, room}, 1, unit));
+    if (P < all) unit->seconds *= (double)all / (double)P;
+    return orw_cost_remember(estimator, name, *unit);
 }
 
 orw_status orw_cost_add_updates(const orw_place *place, const char *section, const orw_network *network, double updates,

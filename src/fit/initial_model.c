@@ -8,6 +8,7 @@
 #include "model/latent.h"
 #include "model/torch.h"
 #include "prompted.h"
+#include "store/outline.h"
 #include "store/pipeline.h"
 
 bool orw_model_is_given(const orw_config *config, const char *key) {
@@ -182,6 +183,12 @@ orw_status orw_given_load(const orw_config *config, const char *key, char *path,
     return load(config, key, path, model);
 }
 
+orw_status orw_given_outline(const orw_config *config, const char *key, char *path, orw_model *model) {
+    bool bundled = false;
+    ORW_CALL(locate(config, key, path, &bundled));
+    return is_prompted(config, key) ? load(config, key, path, model) : orw_model_outline(path, &model->network, NULL);
+}
+
 /* Labels that a network takes; 0: none. */
 static int labels_of(const orw_network *network) {
     const char *labels = orw_dictionary_get(orw_network_description(network), "num_classes");
@@ -192,7 +199,7 @@ orw_status orw_given_shape(const orw_config *config, const char *key, int *heigh
                            int *classes) {
     char path[ORW_PATH];
     orw_model model = {.network = NULL};
-    ORW_CALL(orw_given_load(config, key, path, &model));
+    ORW_CALL(orw_given_outline(config, key, path, &model));
     orw_network_image_shape(model.network, height, width, channels);
     *classes = labels_of(model.network);
     orw_model_clear(&model);

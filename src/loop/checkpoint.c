@@ -2,6 +2,7 @@
 #include <limits.h>
 #include <string.h>
 
+#include "model/diffusion.h"
 #include "steps.h"
 
 /* ---------------------------------------------------------------- earlier versions -------------------------------- */
@@ -35,8 +36,10 @@ static orw_status add_arrays(orw_finetune_state *state) {
     state->work.keep = state->settings.checkpoint_keep;
     ORW_CALL(orw_trainer_save_weights_in(&state->trainer, checkpoint));
     ORW_CALL(orw_checkpoint_add_replica(checkpoint, "behaviour", state->trainer.partition, &state->behaviour.weights));
-    /* Ranks that share the reference all read the bytes into it that it has already. */
-    ORW_CALL(orw_checkpoint_add_floats(checkpoint, "reference", setup->reference, orw_network_size(setup->network)));
+    /* A diffusion model is read from a file at every start. Other references may be computed, as adapters are, and
+     * ranks that share one all read the bytes into it that it has already. */
+    ORW_CALL((orw_network_is_diffusion(setup->network) ? orw_checkpoint_add_known : orw_checkpoint_add_floats)(
+        checkpoint, "reference", setup->reference, orw_network_size(setup->network)));
     ORW_CALL(orw_trainer_save_optimiser_in(&state->trainer, checkpoint));
     ORW_CALL(orw_checkpoint_add_integers(checkpoint, "round", &state->round, 1));
     ORW_CALL(orw_checkpoint_add_integers(checkpoint, "evaluations", &state->evaluations, 1));

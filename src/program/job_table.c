@@ -9,7 +9,7 @@
 #define COLUMNS                                                                                                        \
     "experiment\tstage\tjob\tstate\tafter\tranks\tshards\tdownloads\tmissing\treference\tsettings\toptions\tdriver"
 enum { EXPERIMENT = 0, JOB = 2, STATE = 3, RANKS = 5, OPTIONS = 11, FIRST_COST = 13, MOST_COLUMNS = 22 };
-enum { DIVIDED = FIRST_COST, REPEATED, UNCOUNTED = FIRST_COST + 5 };
+enum { DIVIDED = FIRST_COST, REPEATED, UPDATE = FIRST_COST + 3, UNCOUNTED = FIRST_COST + 5 };
 #define COST_COLUMNS                                                                                                   \
     "core_seconds\tseconds_on_each_rank\tlongest_piece\tlongest_update\tMiB_per_rank\tscores_not_counted\t"            \
     "MiB_per_node"
@@ -110,8 +110,10 @@ static orw_status read_row(char *line, orw_job_table *table) {
     if (folder && strcmp(folder, "-") != 0) snprintf(job->folder, sizeof job->folder, "%s", folder);
     job->estimated = with_cost && strcmp(cells[DIVIDED], "-") != 0;
     if (job->estimated)
-        job->cost = (orw_cost){
-            .divided = atof(cells[DIVIDED]), .repeated = atof(cells[REPEATED]), .uncounted = atof(cells[UNCOUNTED])};
+        job->cost = (orw_cost){.divided = atof(cells[DIVIDED]),
+                               .repeated = atof(cells[REPEATED]),
+                               .update = atof(cells[UPDATE]),
+                               .uncounted = atof(cells[UNCOUNTED])};
     for (orw_job_state state = ORW_JOB_MISSING; state <= ORW_JOB_COMPLETE; state++)
         if (strcmp(cells[STATE], states[state]) == 0) job->state = state;
     return ORW_OK;

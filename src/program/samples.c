@@ -1,6 +1,7 @@
 /* samples.c - the sample space of an experiment. */
 #include "samples.h"
 
+#include "fit/initial_model.h"
 #include "frame.h"
 
 orw_space orw_experiment_space(const orw_experiment *self) {
@@ -22,7 +23,7 @@ orw_status orw_experiment_open_space(orw_experiment *self) {
     char path[ORW_PATH] = "";
     ORW_CALL(orw_space_check_source(config, set));
     if ((source->load || strcmp(set, "none") == 0) && orw_model_is_given(config, key))
-        ORW_CALL(orw_given_load(config, key, path, &given));
+        ORW_CALL(orw_given_outline(config, key, path, &given));
     orw_space space =
         given.network ? orw_space_resolve((orw_space){.flow = given.network}) : (orw_space){.kind = source};
     if (source->load && space.kind != source)

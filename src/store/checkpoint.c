@@ -8,6 +8,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "base/local.h"
+
 const char *const orw_piece_type[] = {"floats", "integers", "table", "identity", "text"};
 
 /* ---------------------------------------------------------------- the list -------------------------------------- */
@@ -50,6 +52,10 @@ static orw_status add(orw_checkpoint *checkpoint, piece what, const char *name) 
 
 orw_status orw_checkpoint_add_floats(orw_checkpoint *checkpoint, const char *name, float *data, size_t count) {
     return add(checkpoint, (piece){.type = FLOATS, .data = data, .count = count}, name);
+}
+
+orw_status orw_checkpoint_add_known(orw_checkpoint *checkpoint, const char *name, float *data, size_t count) {
+    return add(checkpoint, (piece){.type = FLOATS, .data = data, .count = count, .known = true}, name);
 }
 
 orw_status orw_checkpoint_add_slices(orw_checkpoint *checkpoint, const char *name, const orw_partition *partition,
@@ -135,7 +141,7 @@ uint64_t orw_checkpoint_digest(const orw_checkpoint *checkpoint) {
     uint64_t digest = 0;
     for (int i = 0; i < checkpoint->count; i++) {
         const piece *p = &checkpoint->pieces[i];
-        if (p->lacks) continue;
+        if (p->lacks && !p->known) continue;
         form f = orw_piece_form(p);
         uint64_t count = f.shape[0] * f.shape[1];
         digest = orw_digest(p->name, strlen(p->name) + 1, digest);
@@ -158,9 +164,21 @@ orw_status orw_piece_columns(const orw_table *table, char **text) {
 
 /* ---------------------------------------------------------------- writing --------------------------------------- */
 
-static orw_status write_piece(hid_t group, const piece *p) {
+/* The first earlier vector of the model's size that is equal, as the behaviour policy and the average are between
+ * rounds. */
+static const piece *twin_of(const orw_checkpoint *checkpoint, const piece *p) {
+    for (const piece *other = checkpoint->pieces; p->partition && other < p; other++)
+        if (other->partition == p->partition && memcmp(other->data, p->data, p->count * sizeof(float)) == 0)
+            return other;
+    return NULL;
+}
+
+static orw_status write_piece(hid_t group, const orw_checkpoint *checkpoint, const piece *p) {
+    const piece *twin = twin_of(checkpoint, p);
     form f = orw_piece_form(p);
     char *columns = NULL;
+    if (p->known) return ORW_OK;
+    if (twin) return orw_h5_write_text(group, ORW_FORMAT(ORW_PIECE_TWIN "%s", p->name), twin->name);
     ORW_CALL(orw_h5_write(group, p->name, f.stored, f.memory, f.rank, f.shape, f.data));
     hid_t set;
     ORW_H5(set = H5Dopen2(group, p->name, H5P_DEFAULT));
@@ -179,7 +197,8 @@ static orw_status write_pieces(hid_t file, const void *context) {
     hid_t group;
     ORW_CALL(orw_h5_make_group(file, "pieces", &group));
     orw_status status = ORW_OK;
-    for (int i = 0; i < checkpoint->count && status == ORW_OK; i++) status = write_piece(group, &checkpoint->pieces[i]);
+    for (int i = 0; i < checkpoint->count && status == ORW_OK; i++)
+        status = write_piece(group, checkpoint, &checkpoint->pieces[i]);
     snprintf(digest, sizeof digest, "%016" PRIx64, orw_checkpoint_digest(checkpoint));
     if (status == ORW_OK) status = orw_h5_write_text(group, "xxh64", digest);
     return orw_h5_closed(status, H5Gclose(group), "H5Gclose");

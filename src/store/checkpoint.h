@@ -19,6 +19,8 @@ typedef struct piece {
     char *text;           /* IDENTITY */
     char *found;          /* IDENTITY, while a file is being read: its text, where that differs */
     bool may_lack, lacks; /* may a file be without it; is that which is being read? */
+    bool known;           /* FLOATS that are in the digest, but are not written */
+    const char *twin;     /* while a file is being read: the piece whose numbers stand for these; or NULL */
     /* FLOATS that are divided among the ranks, and the replica that holds them; else NULL. */
     const orw_partition *partition;
     const orw_replica *replica;
@@ -33,6 +35,9 @@ struct orw_checkpoint {
     char digest[17];          /* of the file that was read last */
 };
 
+/* Before a piece's name, the attribute of /pieces that names its twin. */
+#define ORW_PIECE_TWIN "same."
+
 /* A piece as an HDF5 array. Identity texts are arrays of bytes: they may be long. */
 typedef struct form {
     hid_t stored, memory;
@@ -43,6 +48,9 @@ typedef struct form {
     size_t bytes;
 } form;
 form orw_piece_form(const piece *p);
+static inline const char *orw_piece_stored_as(const piece *p) {
+    return p->twin ? p->twin : p->name;
+}
 /* The names of a table's columns, one per line: a table read back must have the same. Caller frees. */
 orw_status orw_piece_columns(const orw_table *table, char **text);
 /* XXH64 over name, type, count and bytes of every piece: equal states have equal digests, whatever file they lie in. */

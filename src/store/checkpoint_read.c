@@ -68,7 +68,7 @@ static orw_status check_columns(hid_t group, const char *path, const piece *p) {
 static orw_status check_piece(orw_checkpoint *checkpoint, hid_t group, const char *path, piece *p) {
     orw_h5_array array;
     form f = orw_piece_form(p);
-    ORW_CALL(orw_h5_inspect(group, path, p->name, &array));
+    ORW_CALL(orw_h5_inspect(group, path, orw_piece_stored_as(p), &array));
     if (array.kind != f.kind || array.rank != f.rank)
         return orw_error(ORW_ERR_INPUT, "%s: piece '%s' is not of type %s", path, p->name, orw_piece_type[p->type]);
     if (p->type == IDENTITY) return check_identity(checkpoint, group, path, p, &array);
@@ -107,14 +107,15 @@ static orw_status read_piece(hid_t group, const char *path, piece *p) {
         return array.shape[0] ? orw_h5_read(group, p->name, H5T_NATIVE_UINT8, *text) : ORW_OK;
     }
     form f = orw_piece_form(p);
-    return f.bytes ? orw_h5_read(group, p->name, f.memory, (void *)(uintptr_t)f.data) : ORW_OK;
+    return f.bytes ? orw_h5_read(group, orw_piece_stored_as(p), f.memory, (void *)(uintptr_t)f.data) : ORW_OK;
 }
 
 static orw_status read_own_slice(hid_t group, const piece *p) {
     const orw_slice own = orw_partition_own(p->partition);
     const hsize_t first = own.first, count = own.count;
     if (count == 0) return ORW_OK;
-    const hid_t set = H5Dopen2(group, p->name, H5P_DEFAULT), space = set < 0 ? H5I_INVALID_HID : H5Dget_space(set);
+    const hid_t set = H5Dopen2(group, orw_piece_stored_as(p), H5P_DEFAULT),
+                space = set < 0 ? H5I_INVALID_HID : H5Dget_space(set);
     const bool read = space >= 0 && H5Sselect_hyperslab(space, H5S_SELECT_SET, &first, NULL, &count, NULL) >= 0 &&
                       H5Dread(set, H5T_NATIVE_FLOAT, space, space, H5P_DEFAULT, p->data) >= 0;
     const orw_status status = read ? ORW_OK : orw_h5_error("H5Dread");
@@ -123,19 +124,28 @@ static orw_status read_own_slice(hid_t group, const piece *p) {
     return status;
 }
 
+/* How many data sets the file should have. */
+static int find_pieces(hid_t group, const orw_dictionary *attributes, orw_checkpoint *checkpoint) {
+    int expected = 0;
+    for (piece *p = checkpoint->pieces; p < checkpoint->pieces + checkpoint->count; p++) {
+        p->twin = p->partition ? orw_dictionary_get(attributes, ORW_FORMAT(ORW_PIECE_TWIN "%s", p->name)) : NULL;
+        p->lacks = (p->may_lack || p->known) && H5Lexists(group, p->name, H5P_DEFAULT) == 0;
+        expected += !p->lacks && !p->twin;
+    }
+    return expected;
+}
+
 /* Unless `whole`, a rank reads only its slices, and relies on the file's seal and on rank 0's check of the digest. */
 static orw_status read_pieces(hid_t group, const char *path, orw_checkpoint *checkpoint, bool whole) {
     char *said = checkpoint->digest, found[sizeof checkpoint->digest];
     int members = orw_h5_members(group);
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *attributes = NULL;
+    ORW_CALL(orw_dictionary_create(&attributes));
+    ORW_CALL(orw_h5_texts(group, attributes));
     for (int i = 0; i < checkpoint->count; i++) /* identities first: they say best what is wrong */
         if (checkpoint->pieces[i].type == IDENTITY)
             ORW_CALL(check_piece(checkpoint, group, path, &checkpoint->pieces[i]));
-    int expected = checkpoint->count;
-    for (int i = 0; i < checkpoint->count; i++) {
-        piece *p = &checkpoint->pieces[i];
-        p->lacks = p->may_lack && H5Lexists(group, p->name, H5P_DEFAULT) == 0;
-        expected -= p->lacks;
-    }
+    const int expected = find_pieces(group, attributes, checkpoint);
     if (members != expected)
         return orw_error(ORW_ERR_INPUT, "%s: holds %d pieces, expected %d", path, members, expected);
     for (int i = 0; i < checkpoint->count; i++)
@@ -162,6 +172,7 @@ static orw_status load(orw_checkpoint *checkpoint, const char *path, bool whole)
         free(checkpoint->pieces[i].found);
         checkpoint->pieces[i].found = NULL;
         checkpoint->pieces[i].lacks = false;
+        checkpoint->pieces[i].twin = NULL;
     }
     if (group >= 0) H5Gclose(group);
     return orw_h5_close(file, status);

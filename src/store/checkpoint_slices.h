@@ -15,5 +15,7 @@ orw_status orw_checkpoint_add_replica(orw_checkpoint *checkpoint, const char *na
                                       const orw_replica *replica);
 /* Rank 0 gathers the slices and calls orw_checkpoint_save. The outcome is agreed. Collective. */
 orw_status orw_checkpoint_save_all(const orw_comm *comm, const orw_checkpoint *checkpoint, const char *directory);
+/* Numbers that never change, and that whoever reads the file has already. It holds only their digest. */
+orw_status orw_checkpoint_add_known(orw_checkpoint *checkpoint, const char *name, float *data, size_t count);
 
 #endif

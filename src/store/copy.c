@@ -2,7 +2,9 @@
 #include "copy.h"
 
 #include <string.h>
+#include <unistd.h>
 
+#include "base/config_defaults.h"
 #include "base/local.h"
 #include "h5.h"
 #include "place.h"
@@ -38,4 +40,17 @@ orw_status orw_store_copy(const char *from, const char *to) {
     ORW_CALL(orw_h5_open(from, "samples", &samples.file));
     ORW_CALL(orw_h5_close(samples.file, orw_h5_make(to, NULL, "samples", true, write_content, &samples)));
     return orw_h5_commit(to, true);
+}
+
+orw_status orw_store_link(const char *from, const char *to) {
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *about = NULL;
+    const char *partial = ORW_FORMAT("%s.partial", to);
+    ORW_CALL(orw_dictionary_create(&about));
+    ORW_CALL(orw_run_file_provenance(from, about));
+    unlink(partial);
+    /* The releases that did not redact had no editions of defaults either. */
+    if (!orw_dictionary_get(about, ORW_KEY_EDITION) || link(from, partial) != 0) return orw_store_copy(from, to);
+    const orw_status status = orw_h5_commit(to, true);
+    unlink(partial); /* rename does nothing when both are the same file */
+    return status;
 }

@@ -1,15 +1,27 @@
 /* model_file.c - a network's description and parameters, under PyTorch's names and in PyTorch's shapes. */
 #include "model_file.h"
+#include "base/local.h"
 #include "base/named.h"
+#include "model/blend.h"
+#include "model/diffusion.h"
 #include "model/latent.h"
+#include "model/shared_weights.h"
 #include "model/torch.h"
 #include "model_text.h"
+#include "outline.h"
 #include "pipeline.h"
+#include "place.h"
 
 #include <inttypes.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/stat.h>
+
+void orw_model_clear(orw_model *model) {
+    orw_network_free_values(model->network, model->values);
+    orw_network_destroy(&model->network);
+    model->values = NULL;
+}
 
 /* ---------------------------------------------------------------- writing --------------------------------------- */
 
@@ -18,6 +30,7 @@ typedef struct model {
     const float *values;
     const orw_dictionary *about;
     bool small;
+    const char *fetched, *digest; /* the model of data/fetch that has its parameters; or NULL */
 } model;
 
 static orw_status write_origin(hid_t group, const orw_origin *origin) {
@@ -54,12 +67,18 @@ static orw_status write_parameters(hid_t group, const model *m) {
     return status;
 }
 
+static orw_status write_name(hid_t group, const model *m) {
+    ORW_CALL(orw_h5_write_texts(group, orw_network_description(m->network)));
+    ORW_CALL(orw_h5_write_text(group, ORW_SOURCE_FETCHED, m->fetched));
+    return orw_h5_write_text(group, "xxh64", m->digest);
+}
+
 static orw_status write_content(hid_t file, const void *context) {
     const model *m = context;
     hid_t group;
     ORW_CALL(orw_h5_write_provenance(file, m->about));
     ORW_CALL(orw_h5_make_group(file, "parameters", &group));
-    orw_status status = write_parameters(group, m);
+    orw_status status = (m->fetched ? write_name : write_parameters)(group, m);
     return orw_h5_closed(status, H5Gclose(group), "H5Gclose");
 }
 
@@ -76,6 +95,36 @@ orw_status orw_model_save(const char *path, const orw_network *network, const fl
 orw_status orw_model_save_small(const char *path, const orw_network *network, const float *values,
                                 const orw_dictionary *about) {
     return save(path, &(model){.network = network, .values = values, .about = about, .small = true});
+}
+
+/* ---------------------------------------------------------------- a fetched model, by its name -------------------- */
+
+static orw_status load_fetched(const char *name, orw_network **network, float **values, char digest[17]) {
+    char folder[ORW_OUTPUT];
+    if (strstr(name, "..")) return orw_error(ORW_ERR_INPUT, "found '%.64s', expected a model's name", name);
+    ORW_CALL(orw_model_by_name(name, folder));
+    return orw_pipeline_load(folder, network, values, digest);
+}
+
+orw_status orw_model_save_or_name(const char *path, const orw_network *network, const float *values,
+                                  const orw_dictionary *about, const char *name) {
+    ORW_LOCAL(orw_model_clear) orw_model fetched = {0};
+    char digest[17];
+    const bool same = name && orw_network_is_diffusion(network) && orw_network_blend_until(network) == 0 &&
+                      load_fetched(name, &fetched.network, &fetched.values, digest) == ORW_OK &&
+                      orw_model_digest_texts(orw_network_description(network)) ==
+                          orw_model_digest_texts(orw_network_description(fetched.network)) &&
+                      memcmp(values, fetched.values, orw_network_size(network) * sizeof *values) == 0;
+    return save(path, &(model){network, values, about, false, same ? name : NULL, digest});
+}
+
+static orw_status read_fetched(const orw_source *s, orw_network **network, float **values, char digest[17]) {
+    char found[17];
+    ORW_CALL(orw_source_named(s->path, load_fetched(s->fetched, network, values, found)));
+    if (digest) memcpy(digest, found, sizeof found);
+    if (strcmp(found, s->said) == 0) return ORW_OK;
+    return orw_error(ORW_ERR_INPUT, "%s: stands for %s, which has digest %s, expected %s: is it another revision?",
+                     s->path, s->fetched, found, s->said);
 }
 
 /* ---------------------------------------------------------------- what adapters are added to --------------------- */
@@ -173,6 +222,8 @@ orw_status orw_model_load_on(const char *path, const char *base, orw_network **n
     const bool adapters = *s.origin.digest;
     if (status == ORW_OK && base && !adapters)
         status = orw_error(ORW_ERR_INPUT, "%s: a whole model, expected adapters for %s", path, base);
+    if (status == ORW_OK && *s.fetched)
+        return orw_model_finish(orw_source_close(&s, read_fetched(&s, network, values, digest)), network, values);
     if (status == ORW_OK)
         status = orw_source_named(path, adapters ? orw_network_create_stored(s.description, s.origin.type, network)
                                                  : orw_network_create(s.description, network));
@@ -186,4 +237,19 @@ orw_status orw_model_load_on(const char *path, const char *base, orw_network **n
 
 orw_status orw_model_load(const char *path, orw_network **network, float **values, char digest[17]) {
     return orw_model_load_on(path, NULL, network, values, digest);
+}
+
+orw_status orw_model_outline(const char *path, orw_network **network, char digest[17]) {
+    ORW_LOCAL(orw_free) float *values = NULL;
+    orw_source s;
+    *network = NULL;
+    if (orw_is_torch_source(path)) return orw_model_load(path, network, &values, digest);
+    if (orw_is_pipeline(path)) return orw_pipeline_load(path, network, NULL, NULL);
+    orw_status status = orw_source_open(path, &s);
+    const char *kind = status == ORW_OK ? orw_dictionary_get(s.description, "kind") : NULL;
+    const bool diffusion = kind && strcmp(kind, "unet2d") == 0;
+    if (diffusion) status = orw_source_named(path, orw_network_create(s.description, network));
+    if (digest) memcpy(digest, s.said, sizeof s.said);
+    status = orw_model_finish(orw_source_close(&s, status), network, &values);
+    return status != ORW_OK || diffusion ? status : orw_model_load(path, network, &values, digest);
 }

@@ -17,7 +17,9 @@ typedef struct orw_source {
     uint64_t described; /* digest of the description, with which that of the file begins */
     char said[17];      /* the file's digest, in its own words */
     orw_origin origin;  /* of a file of adapters: what they are added to */
+    char fetched[128];  /* of a file without parameters: the model of data/fetch that has them; else "" */
 } orw_source;
+#define ORW_SOURCE_FETCHED "fetched" /* that attribute of /parameters */
 
 /* Whatever it returns, orw_source_close is to follow. */
 orw_status orw_source_open(const char *path, orw_source *s);
@@ -36,6 +38,11 @@ uint64_t orw_model_digest_parameter(const orw_parameter *parameter, const float 
 orw_status orw_model_digest(const orw_network *network, const float *values, char text[17]); /* as its file has it */
 /* Room for the largest parameter in PyTorch's layout. */
 float *orw_model_scratch(const orw_network *network);
+
+/* orw_model_save, but if the model is the one that data/fetch knows by `name` (may be NULL), the file has that name in
+ * place of the parameters. */
+orw_status orw_model_save_or_name(const char *path, const orw_network *network, const float *values,
+                                  const orw_dictionary *about, const char *name);
 
 /* Values of the network, allocated. */
 orw_status orw_model_take_values(const char *path, const orw_network *network, float **values);

@@ -153,6 +153,8 @@ static orw_status read_description(orw_source *s) {
         orw_dictionary_at(all, i, &key, &value);
         if (strcmp(key, "xxh64") == 0)
             snprintf(s->said, sizeof s->said, "%s", value);
+        else if (strcmp(key, ORW_SOURCE_FETCHED) == 0)
+            snprintf(s->fetched, sizeof s->fetched, "%s", value);
         else if (strncmp(key, "base.", 5) == 0)
             status = take_origin(s->path, key, value, &s->origin);
         else

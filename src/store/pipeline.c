@@ -157,7 +157,7 @@ orw_status orw_pipeline_load_behind(const char *folder, const char *prefix, orw_
     ORW_LOCAL(orw_safetensors_close) orw_safetensors *file = NULL;
     orw_status status;
     *network = NULL;
-    *values = NULL;
+    if (values) *values = NULL;
     ORW_CALL(orw_dictionary_create(&description));
     ORW_CALL(describe(folder, &at, description));
     ORW_CALL(find_weights(folder, weights));
@@ -168,11 +168,12 @@ orw_status orw_pipeline_load_behind(const char *folder, const char *prefix, orw_
     ORW_TRY(status, check_classes(weights, file, *network), done);
     /* Before memory is asked for: a config.json can claim a network of any size. */
     ORW_TRY(status, orw_safetensors_load_network(file, *network, NULL), done);
+    if (!values) return ORW_OK;
     ORW_TRY(status, orw_model_take_values(weights, *network, values), done);
     ORW_TRY(status, orw_safetensors_load_network(file, *network, *values), done);
     if (digest) status = orw_model_digest(*network, *values, digest);
 done:
-    return orw_model_finish(status, network, values);
+    return orw_model_finish(status, network, values ? values : &(float *){NULL});
 }
 
 orw_status orw_pipeline_load(const char *folder, orw_network **network, float **values, char digest[17]) {

@@ -11,7 +11,8 @@ bool orw_is_pipeline(const char *folder);
 enum { ORW_JSON_TEXT = 512 };
 /* The class of diffusers that a folder's model_index.json names, or else its config.json; "": none. */
 const char *orw_pipeline_class(const char *folder, char name[ORW_JSON_TEXT]);
-/* `digest` (may be NULL) is what its model file would have. The caller frees *values. ORW_ERR_INPUT: unknown options,
+/* `digest` (may be NULL) is what its model file would have. The caller frees *values; with `values` NULL
+ * the weights' names and shapes alone are read. ORW_ERR_INPUT: unknown options,
  * further networks, weights that are no safetensors or do not fit. */
 orw_status orw_pipeline_load(const char *folder, orw_network **network, float **values, char digest[17]);
 /* The same of weights whose names begin with `prefix`, as for orw_safetensors_unwrap. */

@@ -2,14 +2,8 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "model/shared_weights.h"
+#include "model_file.h"
 #include "place.h"
-
-void orw_model_clear(orw_model *model) {
-    orw_network_free_values(model->network, model->values);
-    orw_network_destroy(&model->network);
-    model->values = NULL;
-}
 
 static void digest_text(const orw_place *place, char text[17]) {
     snprintf(text, 17, "%016llx", (unsigned long long)orw_digest(place->identity, strlen(place->identity), 0));
@@ -26,7 +20,9 @@ orw_status orw_place_finish(const orw_place *place, const char *name, const orw_
         ORW_TRY(status, orw_dictionary_add(about, place->about), done);
         ORW_TRY(status, orw_dictionary_set(about, "identity", "%s", place->identity), done);
         ORW_TRY(status, orw_dictionary_set(about, "identity.digest", "%s", digest), done);
-        status = orw_model_save(path, network, values, about);
+        const bool given = place->config && orw_config_has(place->config, "base.init");
+        status = orw_model_save_or_name(path, network, values, about,
+                                        given ? orw_config_raw(place->config, "base.init") : NULL);
     done:
         orw_dictionary_destroy(&about);
     }

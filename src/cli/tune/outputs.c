@@ -16,6 +16,12 @@ static int copy_stored(const tune_run *run, const char *name, const char *out, c
     return orw_cli_status(orw_store_copy(ORW_FORMAT("%s/%s", run->folder, name), ORW_FORMAT("%s/%s", out, new_name)));
 }
 
+/* That of a diffusion model has two large networks. */
+static int place_policy(const char *out, const tune_settings *settings, const tune_run *run) {
+    if (!settings->diffusion) return copy_stored(run, "policy.h5", out, "policy.h5");
+    return orw_cli_status(orw_store_link(ORW_FORMAT("%s/policy.h5", run->folder), ORW_FORMAT("%s/policy.h5", out)));
+}
+
 static orw_status copy_best(const char *out, const tune_run *run) {
     ORW_LOCAL(orw_free) void *bytes = NULL;
     size_t count = 0;
@@ -53,7 +59,7 @@ static bool is_on_path(const char *program) {
 }
 
 int orw_tune_write_outputs(const tune_request *request, const tune_settings *settings, tune_run *run) {
-    int status = copy_stored(run, "policy.h5", request->out, "policy.h5");
+    int status = place_policy(request->out, settings, run);
     if (status == 0)
         status = settings->table ? write_designs(request->out, run) : write_images(request->out, settings, run);
     if (status == 0) status = orw_cli_status(orw_tune_save_summary(request, settings, run));

@@ -7,8 +7,9 @@
 #include "base/shell.h"
 #include "base/textfile.h"
 #include "card.h"
+#include "finish_cost.h"
 #include "program/driver.h"
-#include "store/store.h"
+#include "store/outline.h"
 
 static const char *const folders[] = {"unet", "scheduler", ""};
 static const char *const files[] = {"unet/diffusion_pytorch_model.safetensors", "unet/config.json",
@@ -61,6 +62,15 @@ static int export_policy(const char *out, const tune_run *run, const tune_card *
     return status;
 }
 
+/* Distilling takes about 350 forward passes, and learning a sample takes five. */
+double orw_tune_exporting_seconds(const tune_settings *settings, const tune_run *run) {
+    const char *blend = orw_dictionary_get(settings->keys, "finetune.blend_until");
+    const char *minibatch = orw_dictionary_get(settings->keys, "finetune.minibatch");
+    const char *learnt =
+        minibatch && atoi(minibatch) ? minibatch : orw_dictionary_get(settings->keys, "finetune.batch");
+    return settings->diffusion && blend && atof(blend) > 0 && learnt ? 70 * run->cost.update / atoi(learnt) : 0;
+}
+
 int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune_run *run) {
     const char *policy = ORW_FORMAT("%s/policy.h5", out), *folder = ORW_FORMAT("%s/" TUNE_PIPELINE, out);
     ORW_LOCAL(orw_free) char *summary = NULL;
@@ -77,7 +87,7 @@ int orw_tune_write_pipeline(const char *out, const tune_settings *settings, tune
                  folder, ORW_SHELL_WORD(policy));
         return 0;
     }
-    orw_status read = orw_model_load(policy, &model.network, &model.values, model.digest);
+    orw_status read = orw_model_outline(policy, &model.network, model.digest);
     if (read == ORW_OK) read = orw_dictionary_create(&about);
     if (read == ORW_OK) read = orw_run_file_provenance(policy, about);
     if (read == ORW_OK) read = orw_text_read(ORW_FORMAT("%s/" TUNE_SUMMARY, run->folder), 1 << 20, &summary);

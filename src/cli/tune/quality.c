@@ -6,6 +6,7 @@
 
 #include "base/home.h"
 #include "base/named.h"
+#include "finish_cost.h"
 #include "metric/judge.h"
 #include "metric/metric.h"
 #include "program/driver.h"
@@ -13,6 +14,7 @@
 #include "store/store.h"
 
 enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128, FEWEST_SELECTED = 24 }; /* samples that say something */
+enum { MOST_FOR_DISTANCE = 64 };
 
 /* Judges that come with the source, by the data that a base model was tested on. */
 typedef struct own_judge {
@@ -107,13 +109,13 @@ static int judge(judging *self, const orw_dictionary *keys, const orw_samples *s
         if (many && (status = ASK(self, "alike", "--dataset", own->real, "--judge", own->judge)) == 0)
             tell_distance(self, "alike", ORW_FORMAT("real %s of the same classes", own->noun), text);
     } else if (has_dino && strncmp(data, "folder:", 7) == 0) {
-        if (many &&
-            (status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count", "64", "--jobs",
-                          self->run->jobs, "--set", ORW_FORMAT("model.precision=%s", self->run->precision), "--set",
-                          ORW_FORMAT("data.size=%d", samples->height), "--set",
-                          ORW_FORMAT("data.colour=%s", colour                   ? colour
-                                                       : samples->channels == 1 ? "grey"
-                                                                                : "rgb"))) == 0)
+        if (many && (status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count",
+                                  ORW_FORMAT("%d", MOST_FOR_DISTANCE), "--jobs", self->run->jobs, "--set",
+                                  ORW_FORMAT("model.precision=%s", self->run->precision), "--set",
+                                  ORW_FORMAT("data.size=%d", samples->height), "--set",
+                                  ORW_FORMAT("data.colour=%s", colour                   ? colour
+                                                               : samples->channels == 1 ? "grey"
+                                                                                        : "rgb"))) == 0)
             tell_distance(self, "frechet", "your pictures in DINOv2's features", text);
     } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
         if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
@@ -122,6 +124,21 @@ static int judge(judging *self, const orw_dictionary *keys, const orw_samples *s
             tell_confidence(self, samples->count, text);
     }
     return status;
+}
+
+/* DINOv2 is not timed for this, since it is a small part of any run that it judges; the other judges are fast. */
+double orw_tune_judging_seconds(const tune_settings *settings, const tune_run *run) {
+    const char *data = orw_dictionary_get(settings->keys, "data.set");
+    const char *evaluated = orw_dictionary_get(settings->keys, "evaluate.count");
+    const int count = evaluated ? atoi(evaluated) : 0;
+    char path[ORW_OUTPUT];
+    orw_type precision;
+    if (orw_model_by_name(ORW_JUDGE_MODEL, path) != ORW_OK || orw_precision_find(run->precision, &precision) != ORW_OK)
+        return 0;
+    const double each = precision == ORW_INT16 ? 0.07 : 0.14; /* on a Zen 3 */
+    if (data && strncmp(data, "folder:", 7) == 0)
+        return count >= FEWEST_FOR_DISTANCE ? 3 * MOST_FOR_DISTANCE * each : 0;
+    return settings->diffusion && count >= FEWEST ? 2 * count * each : 0;
 }
 
 /* The same judge on selection, where the first has said something and enough samples are selected. */

@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "base/shell.h"
+#include "finish_cost.h"
 #include "parallel/allocation.h"
 #include "program/driver.h"
 #include "program/job_table.h"
@@ -107,6 +108,7 @@ static orw_status read_plan(char *text, const char *out, tune_run *run) {
         run->cost.divided += job->cost.divided;
         run->cost.repeated += job->cost.repeated;
         run->cost.uncounted += job->cost.uncounted;
+        run->cost.update = job->cost.update;
     }
     return ORW_OK;
 }
@@ -119,7 +121,9 @@ static int find_run(const tune_request *request, const tune_settings *settings, 
 
 static void print_cost(const tune_request *request, const tune_settings *settings, const tune_run *run) {
     const double overhead = 6; /* core-seconds that the plan lacks: starting programs, and drawing the report */
-    const double planned = run->cost.divided + run->cost.repeated, seconds = planned + overhead;
+    const double planned = run->cost.divided + run->cost.repeated;
+    const double seconds =
+        planned + orw_tune_judging_seconds(settings, run) + orw_tune_exporting_seconds(settings, run) + overhead;
     if (planned == 0) return;
     orw_log("cost: at most %ld reward calls, and about %s%s%s",
             run->resumed && request->calls ? request->calls : settings->calls,
@@ -222,6 +226,8 @@ static int tune(const tune_request *request, tune_settings *settings) {
     if (chosen == ORW_OK) chosen = orw_tune_check_out(request, settings);
     if (chosen == ORW_OK) chosen = orw_tune_read_schema(request, settings, &corrections);
     int status = chosen == ORW_STOPPED ? ORW_EXIT_STOPPED : orw_cli_status(chosen);
+    const char *precision = orw_dictionary_get(settings->keys, "model.precision");
+    run.precision = precision ? precision : "auto";
     if (status == 0) status = find_run(request, settings, &run);
     if (status == 0 && !run.complete && !run.resumed) status = find_shorter_run(request, settings, &run);
     if (status == 0) status = orw_cli_status(orw_tune_lock(request->out, true, &lock));
@@ -234,8 +240,6 @@ static int tune(const tune_request *request, tune_settings *settings) {
         orw_log("log: %s/run.h5, which `orw watch %s` follows", run.folder, ORW_SHELL_WORD(request->out));
     if (status == 0) status = configure_and_run(request, settings, &run);
     if (status != 0 || request->prepare) return status;
-    const char *precision = orw_dictionary_get(settings->keys, "model.precision");
-    run.precision = precision ? precision : "auto";
     status = orw_tune_write_outputs(request, settings, &run);
     return status != 0 ? status : orw_cli_status(orw_tune_print_summary(request, settings, &run));
 }
