@@ -39,10 +39,4 @@ rm -r fetched
 fails 'model.h5: .*tiny' "nor is its absence silent" "$orw" sample o/tune/base/model.h5 x.npy
 rm -r o whole
 like "$(drawn moved.h5)" '^[0-9]' "the moved policy needs nothing else"
-
-# old/ is what release 0.5.0 has left, with all six vectors in its state.
-rm broken/perl
-tar -xJf "$ORW_ROOT/tests/cli/sharing.tar.xz"
-run "$orw" run old/tune.conf --out old --extend --set finetune.rounds=3
-is "$status $(grep -c 'goes on at round 2' tap.err)" "0 1" "a state of 0.5.0 goes on"
 done_testing

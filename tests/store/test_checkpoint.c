@@ -9,7 +9,7 @@
 #include "../scratch.h"
 #include "../tap.h"
 #include "files.h"
-#include "store/store.h"
+#include "store/checkpoint_slices.h"
 
 static const orw_column columns[] = {
     {"update", "", "number of updates"}, {"reward", "1", "mean reward"}, {NULL, NULL, NULL}};
@@ -212,6 +212,26 @@ static void check_younger(const char *directory) {
     drop(&expected);
 }
 
+/* Earlier versions wrote such a piece like any other. */
+static void check_known(const char *directory) {
+    float written[2] = {5, 6}, known[2] = {0};
+    bool found;
+    state *earlier = make(3, ini), *s = make(9, ini);
+    orw_checkpoint_add_floats(earlier->checkpoint, "known", written, 2);
+    orw_checkpoint_add_known(s->checkpoint, "known", known, 2);
+    ok(orw_checkpoint_save(earlier->checkpoint, directory) == ORW_OK &&
+           orw_checkpoint_load(s->checkpoint, directory, &found) == ORW_OK && known[1] == 6,
+       "a piece that the reader has already is read where a file holds it");
+    ok(orw_checkpoint_save(s->checkpoint, directory) == ORW_OK &&
+           orw_checkpoint_load(s->checkpoint, directory, &found) == ORW_OK,
+       "a file without it is read too");
+    known[1] = 7;
+    ok(orw_checkpoint_load(s->checkpoint, directory, &found) == ORW_ERR_INPUT && strstr(orw_error_text(), "digest"),
+       "but not by a reader with other numbers");
+    drop(&s);
+    drop(&earlier);
+}
+
 /* As many columns as were saved, but others: their numbers must not be taken for these. */
 static void check_columns(const char *directory) {
     static const orw_column renamed[] = {{"update", "", ""}, {"loss", "1", ""}, {NULL, NULL, NULL}},
@@ -266,6 +286,7 @@ int main(void) {
     check_mismatch(directory);
     check_columns(directory);
     check_younger(directory);
+    check_known(directory);
     check_kill(directory);
     state *s = make(1, ini);
     ok(orw_checkpoint_save(s->checkpoint, "/proc/no/such") == ORW_ERR_INPUT &&
