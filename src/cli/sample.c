@@ -5,7 +5,6 @@
 #include "model/latent.h"
 
 #include <limits.h>
-#include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -20,7 +19,7 @@ static const char usage[] =
     "                                  [--prompts PROMPTS.h5] [--decoder DECODER.h5] [--base BASE.h5] [--flow "
     "FILE.py]\n"
     "                                  [--precision P] [--text DIR] [--no-t5] [--t5-tokens N] "
-    "[--decimal-comma]\n"
+    "[--decimal-comma] [--jobs N]\n"
     "Draws from a saved flow model. OUT is NAME.h5, a samples file, of which `orw grid` makes a sheet; NAME.npy, "
     "uint8\n"
     "[N,H,W,C] for NumPy; or NAME/, a folder of PNG files. For MODEL.h5 may stand a name: sprites, ddpm-cifar10.\n"
@@ -51,6 +50,7 @@ static const char usage[] =
     "  --flow FILE.py  the PyTorch model, or pipeline's folder, that a policy has the tuned weights of; it may also\n"
     "                  stand for MODEL.h5\n"
     "  --decimal-comma NAME.csv gets decimal commas and semicolons, NAME.tsv decimal commas\n"
+    "  --jobs N        use N cores (default: all); the samples are the same for any number\n"
     "Without --prompt, and without --label for --prompts, the condition is the empty one.\n";
 
 static void close_part(part *p) {
@@ -63,42 +63,6 @@ static void close_models(models *m) {
     close_part(&m->prompts);
     close_part(&m->decoder);
     orw_dictionary_destroy(&m->about);
-}
-
-static orw_status check_finite(const request *asked, int first, int count, size_t D, const float *x) {
-    for (size_t k = 0; k < (size_t)count * D; k++)
-        if (!isfinite(x[k]))
-            return orw_error(ORW_ERR_NUMERIC, "%s: sample %zu is not finite: more --steps may help, or another model",
-                             asked->model, (size_t)first + k / D);
-    return ORW_OK;
-}
-
-/* x has room for whole batches: samples of an adaptive solve share their steps, so the last batch is then drawn whole
- * and cut, and a sample does not depend on how many are asked for. */
-static orw_status draw(const request *asked, const orw_field *field, const orw_solver *solver, const int *conditions,
-                       size_t D, float *x, int64_t *evaluations) {
-    const size_t width = (size_t)orw_network_condition_width(field->network);
-    orw_tape *tape = NULL;
-    orw_progress progress;
-    orw_status status = ORW_OK;
-    ORW_CALL(orw_tape_create(&tape));
-    orw_progress_begin(&progress, "sample", 0, asked->count);
-    const int most = orw_network_is_torch(field->network) && D >= 1 << 14 ? 4 : BATCH; /* for the memory of a GPU */
-    for (int first = 0; first < asked->count && status == ORW_OK; first += most) {
-        int left = asked->count - first, batch = left < most && solver->kind != ORW_ADAPTIVE ? left : most;
-        float *some = x + (size_t)first * D;
-        for (int i = 0; i < batch; i++) {
-            orw_stream stream = orw_stream_open((uint64_t)asked->seed, ORW_PURPOSE_EVALUATE, 0, (uint32_t)(first + i));
-            orw_stream_normals(&stream, some + (size_t)i * D, D);
-        }
-        status = orw_solve(field, tape, solver, batch, some, conditions ? conditions + (size_t)first * width : NULL,
-                           evaluations);
-        if (status == ORW_OK) status = check_finite(asked, first, left < batch ? left : batch, D, some);
-        orw_progress_update(&progress, left < most ? asked->count : first + batch, "");
-    }
-    orw_progress_end(&progress);
-    orw_tape_destroy(&tape);
-    return status;
 }
 
 static orw_status describe(const request *asked, const models *m, const orw_solver *solver, int64_t evaluations,
@@ -200,28 +164,11 @@ static void free_buffers(buffers *self) {
 
 static orw_status allocate(const orw_space *space, int count, size_t D, buffers *self) {
     const size_t numbers = (size_t)count * orw_shape_size(space->kind->shape(space));
-    self->x = malloc(((size_t)count + BATCH) * D * sizeof *self->x);
+    self->x = malloc((size_t)count * D * sizeof *self->x);
     self->decoded = space->kind->decode ? malloc(numbers * sizeof *self->decoded) : NULL;
     self->spare = malloc(numbers);
     if (self->x && self->spare && (self->decoded || !space->kind->decode)) return ORW_OK;
     return orw_error(ORW_ERR_SYSTEM, "out of memory for %d %ss; expected a smaller --count", count, space->kind->noun);
-}
-
-static orw_status decode(const orw_space *space, int count, size_t D, const float *x, float *samples) {
-    const size_t size = orw_shape_size(space->kind->shape(space));
-    const int step = space->kind->decodes_locally ? 1 : BATCH; /* a large decoder takes seconds for an image */
-    ORW_LOCAL(orw_tape_destroy) orw_tape *tape = NULL;
-    ORW_CALL(orw_tape_create(&tape));
-    orw_status status = ORW_OK;
-    orw_progress progress;
-    orw_progress_begin(&progress, "decode", 0, count);
-    for (int i = 0, some; i < count && status == ORW_OK; i += some) {
-        some = count - i < step ? count - i : step;
-        status = space->kind->decode(space, tape, some, x + (size_t)i * D, samples + (size_t)i * size);
-        orw_progress_update(&progress, i + some, "");
-    }
-    orw_progress_end(&progress);
-    return status;
 }
 
 /* classes[count] of samples that were drawn under one each, for their file; NULL: there are none. */
@@ -258,8 +205,8 @@ static orw_status sample(const orw_comm *comm, request *asked) {
     ORW_TRY(status, orw_sample_check_learnt(asked, &m, conditions, &solver), done);
     orw_field field = {.network = m.flow.network, .values = m.flow.values};
     ORW_TRY(status, allocate(&space, asked->count, D, &memory), done);
-    ORW_TRY(status, draw(asked, &field, &solver, conditions, D, memory.x, &evaluations), done);
-    if (space.kind->decode) ORW_TRY(status, decode(&space, asked->count, D, memory.x, memory.decoded), done);
+    ORW_TRY(status, orw_sample_draw(asked, &field, &solver, conditions, D, memory.x, &evaluations), done);
+    if (space.kind->decode) ORW_TRY(status, orw_sample_decode(asked, &space, D, memory.x, memory.decoded), done);
     ORW_TRY(status, orw_dictionary_create(&about), done);
     ORW_TRY(status, list_classes(m.flow.network, conditions, asked->count, &classes), done);
     ORW_TRY(status, describe(asked, &m, &solver, evaluations, about), done);
@@ -302,6 +249,7 @@ int orw_cli_sample(int argc, char **argv) {
                                       {"--flow", ORW_CLI_TEXT, &asked.flow, 0, 0},
                                       {"--precision", ORW_CLI_TEXT, &asked.precision, 0, 0},
                                       {"--decimal-comma", ORW_CLI_SWITCH, &asked.decimal_comma, 0, 0},
+                                      {"--jobs", ORW_CLI_INT, &asked.jobs, 1, 1 << 16},
                                       ORW_CLI_WORDS_OPTIONS(asked.words),
                                       {NULL, ORW_CLI_SWITCH, NULL, 0, 0}};
     orw_cli_operands operands;

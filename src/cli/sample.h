@@ -4,13 +4,14 @@
 
 #include "flow/flow.h"
 #include "prompts.h"
+#include "space/space.h"
 
 enum { BATCH = 64, EACH_LABEL = -2 /* label after label */ };
 
 typedef struct request {
     const char *model, *out, *solver, *tolerance, *prompt, *guidance, *shift, *prompts, *decoder, *base, *flow,
         *precision, *clip;
-    int count, seed, steps, label;
+    int count, seed, steps, label, jobs;
     bool decimal_comma;
     orw_cli_words words;
 } request;
@@ -39,5 +40,10 @@ orw_status orw_sample_make_conditions(const request *asked, const models *m, int
 /* Was the model shown the class that is asked for, and samples without any, which guidance needs? */
 orw_status orw_sample_check_learnt(const request *asked, const models *m, const int *conditions,
                                    const orw_solver *solver);
+
+/* sample_draw.c: x[count, D], and samples[count, ..] of them. */
+orw_status orw_sample_draw(const request *asked, const orw_field *field, const orw_solver *solver,
+                           const int *conditions, size_t D, float *x, int64_t *evaluations);
+orw_status orw_sample_decode(const request *asked, const orw_space *space, size_t D, const float *x, float *samples);
 
 #endif

@@ -85,6 +85,7 @@ orw_status orw_workers_run(int jobs, const orw_items *items) {
     ORW_LOCAL(orw_free) outcome *made = malloc(size_of(items));
     if (!workers || !made) return orw_error(ORW_ERR_SYSTEM, "no memory for a result of %zu bytes", items->result_bytes);
     orw_status status = ORW_OK;
+    if (count > 1) fflush(NULL);
     for (int w = 0; count > 1 && w < count; w++) workers[w] = start(items, w, count, made);
     for (int item = 0; item < items->count && status == ORW_OK; item++)
         status = collect(items, item, &workers[item % count], made);

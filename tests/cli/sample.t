@@ -87,4 +87,7 @@ fails "a model file, expected a samples file" "no grid of a model" "$orw" grid f
 fails "mnist:trian: an unknown data set" "an unknown data set" "$orw" grid mnist:trian no.png
 fails "first: 70, but one.h5 has 70 images" "beyond the last image" "$orw" grid one.h5 no.png --first 70
 fails "nowhere/no.png" "a picture's place that does not exist" "$orw" grid one.h5 nowhere/no.png
+for jobs in 1 3; do "$BUILD/bin/orw" sample digits-latent jobs$jobs.h5 --count 150 --steps 2 --jobs $jobs 2> log; done
+cmp jobs1.h5 jobs3.h5
+report $? "three cores draw and decode as one"
 done_testing

@@ -31,6 +31,8 @@ run "$orw" score --reward jpeg_size --dataset mnist:test --first 2 --count 1 --s
 less=$(bytes tap.out | cut -f 2)
 [ "$less" -lt "$best" ]
 report $? "a lower quality is smaller: $less < $best"
+sizes() { "$orw" score --reward "jpeg_size + brightness" --dataset mnist:test --first 5 --count 200 --jobs "$1" | cksum; }
+is "$(sizes 3)" "$(sizes 1)" "three cores score as one"
 run "$orw" score --reward jpeg_size --dataset mnist:test --first 9998
 is "$(printf '%s\n' "$out" | wc -l)" 3 "to the end of the data without --count"
 

@@ -33,7 +33,8 @@ static orw_status copy_best(const char *out, const tune_run *run) {
 static int write_designs(const char *out, const tune_run *run) {
     const int status = orw_cli_status(copy_best(out, run));
     if (status != 0) return status;
-    return RUN_ORW(run, "sample", ORW_FORMAT("%s/policy.h5", out), ORW_FORMAT("%s/samples.h5", out), "--count", "1000");
+    return RUN_ORW(run, "sample", ORW_FORMAT("%s/policy.h5", out), ORW_FORMAT("%s/samples.h5", out), "--count", "1000",
+                   "--jobs", run->jobs);
 }
 
 static int write_images(const char *out, const tune_settings *settings, tune_run *run) {
