@@ -42,7 +42,7 @@ estimate() { # estimate SECONDS
 probe_speed() {
     local copies=$np
     [[ -z ${MPIRUN:-}${SLURM_JOB_ID:-}${PBS_JOBID:-}${LSB_JOBID:-} ]] || copies=1 # the ranks may be on other machines
-    seq "$copies" | xargs -P 0 -I '{}' "$bin/orw" score --reward even_digit --dataset mnist:test --count 5000 \
+    seq "$copies" | xargs -P 0 -I '{}' "$bin/orw" score --jobs 1 --reward even_digit --dataset mnist:test --count 5000 \
         --model "classifier_a=$root/data/models/mnist-classifier_b.h5" > /dev/null 2>&1
 }
 
