@@ -17,7 +17,7 @@ BLAS     := $(shell $(ASK_PKG) --exists openblas 2>/dev/null && echo openblas ||
 CPPFLAGS := -Iinclude -Isrc -I$(BUILD)/include -D_GNU_SOURCE $(shell $(ASK_PKG) --cflags $(PACKAGES) $(BLAS) 2>/dev/null) $(call HDF5,--cflags)
 # -g1 gives backtraces and profilers their line numbers, and compiles much faster than -g.
 OPTIMISE := -O2
-CFLAGS    = -std=gnu11 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off -fPIC -fvisibility=hidden \
+CFLAGS    = -std=gnu23 $(OPTIMISE) -g1 -fno-math-errno -fno-trapping-math -ffp-contract=off -fPIC -fvisibility=hidden \
             -Wall -Wextra -Wshadow -Wstrict-prototypes -Wmissing-prototypes -Wpointer-arith -Wvla $(CFLAGS_EXTRA)
 # GSL's own reference BLAS must not shadow the fast one. A glibc older than 2.34 has shm_open in librt.
 # OpenBLAS leads the list, because the loader searches it in order for thousands of OpenBLAS's own symbols at every start.
@@ -62,10 +62,10 @@ ISA_avx512   := -mavx512f -mavx512dq -mavx512bw -mavx512vl -mavx2 -mfma -mprefer
 OBJECTS   := $(foreach isa,$(ISAS),$(BUILD)/obj/src/tensor/kernels_$(isa).o) $(OBJECTS)
 
 # SentencePiece is optional. Its interface is C++: one small file, which the same compiler translates.
-PIECES_FLAGS := -x c++ -std=c++17 $(shell $(ASK_PKG) --cflags sentencepiece 2>/dev/null)
+PIECES_FLAGS := -x c++ -std=c++23 $(shell $(ASK_PKG) --cflags sentencepiece 2>/dev/null)
 PIECES_LIBS  := $(filter-out -lsentencepiece_train,$(shell $(ASK_PKG) --libs sentencepiece 2>/dev/null || echo -lsentencepiece)) -lstdc++
 ifndef SENTENCEPIECE
-SENTENCEPIECE := $(shell printf '\043if __has_include(<sentencepiece_processor.h>) && __has_include(<string_view>)\nint main() {}\n\043endif\n' | \
+SENTENCEPIECE := $(shell printf '\043if __has_include(<sentencepiece_processor.h>)\nint main() {}\n\043endif\n' | \
                    $(CC) $(PIECES_FLAGS) - -x none -o /dev/null $(PIECES_LIBS) 2>/dev/null && echo yes)
 endif
 ifeq ($(SENTENCEPIECE),yes)
@@ -128,12 +128,6 @@ $(BUILD)/obj/%.o: %.cc $(BUILD)/flags
 $(BUILD)/include/orw_optional.h: FORCE
 	@mkdir -p $(@D)
 	@line='#define ORW_HAS_SENTENCEPIECE $(if $(filter yes,$(SENTENCEPIECE)),1,0)'; echo "$$line" | cmp -s - $@ || echo "$$line" > $@
-# The programs carry the worker of python: rewards, as bytes; building them needs no Python. Form feeds separate names and sources.
-WORKER := errors loading reads signature samples scores serve
-$(BUILD)/include/orw_worker.h: $(WORKER:%=python/orw/worker/%.py)
-	@mkdir -p $(@D)
-	@for name in $(WORKER); do printf '\f%s\f' $$name; cat python/orw/worker/$$name.py; done | od -A n -v -t u1 | sed 's/[0-9][0-9]*/&,/g' > $@
-$(BUILD)/obj/src/reward/python.o: $(BUILD)/include/orw_worker.h
 $(BUILD)/obj/src/encoder/text/pieces_absent.o: $(BUILD)/include/orw_optional.h
 
 # Loops over all parameters or all pixels of a batch: in vectors they make the same bits in less than half the time.
@@ -154,6 +148,7 @@ $(foreach isa,$(ISAS),$(eval $(call isa_rule,$(isa))))
 # Everything is rebuilt when the flags change; the file is touched only then.
 FLAGS = $(strip $(KERNEL_OPTIMISE) $(foreach isa,$(ISAS),$(ISA_$(isa))) $(CC) $(CPPFLAGS) $(CFLAGS) $(LDFLAGS))
 $(BUILD)/flags: FORCE
+	@CC='$(CC)' scripts/make/compiler.sh >&2
 	$(REQUIRE_LIBRARIES)
 	@mkdir -p $(BUILD)
 	@echo '$(FLAGS)' | cmp -s - $@ || echo '$(FLAGS)' > $@

@@ -2,8 +2,8 @@
 name: orw
 channels: [conda-forge]
 dependencies:
-  - c-compiler
-  - cxx-compiler
+  - gcc>=16
+  - gxx>=16
   - binutils
   - make
   - pkg-config

@@ -9,7 +9,6 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -67,7 +66,7 @@ static bool fault_of(const char *operation, int file) {
 }
 
 #define REAL(type, name)                                                                                               \
-    static __typeof__(type) real;                                                                                      \
+    static typeof(type) real;                                                                                          \
     if (!real) *(void **)&real = dlsym(RTLD_NEXT, name)
 
 typedef ssize_t (*reader)(int, void *, size_t, off_t);

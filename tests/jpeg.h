@@ -2,7 +2,6 @@
 #ifndef ORW_TESTS_JPEG_H
 #define ORW_TESTS_JPEG_H
 
-#include <stdbool.h>
 #include <stdint.h>
 #include <stdio.h> /* for jpeglib.h */
 #include <stdlib.h>

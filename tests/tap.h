@@ -4,7 +4,6 @@
 #define ORW_TESTS_TAP_H
 
 #include <stdarg.h>
-#include <stdbool.h>
 #include <stdio.h>
 #include <stdlib.h>
 

@@ -18,6 +18,7 @@ class Orw(MakefilePackage):
 
     depends_on("c", type="build")
     depends_on("cxx", type="build")
+    conflicts("%gcc@:15")
     depends_on("pkgconfig", type="build")
     depends_on("perl", type=("build", "run"))
     depends_on("gnuplot+cairo", type="run")

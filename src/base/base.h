@@ -236,8 +236,8 @@ orw_status orw_commit_file(const char *aside, const char *path);
 
 /* ---------------------------------------------------------------- CPU ------------------------------------------- */
 
-#if defined(__x86_64__) && defined(__linux__) && (__GNUC__ >= 11 || __clang_major__ >= 12)
-#define ORW_HAS_AMX /* the compiler knows tiles, and Linux lends them */
+#if defined(__x86_64__) && defined(__linux__)
+#define ORW_HAS_AMX /* Linux lends the tiles */
 #endif
 typedef enum orw_isa { ORW_ISA_PORTABLE, ORW_ISA_AVX2, ORW_ISA_AVX512, ORW_ISA_AMX } orw_isa;
 /* The kernels in use: the best the CPU offers, or what ORW_KERNEL=portable|avx2|avx512|amx asks for. */

@@ -2,7 +2,6 @@
 #ifndef ORW_BASE_TEXT_H
 #define ORW_BASE_TEXT_H
 
-#include <stdbool.h>
 #include <stddef.h>
 #include <string.h>
 #include <strings.h>

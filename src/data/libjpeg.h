@@ -3,7 +3,6 @@
 #define ORW_DATA_LIBJPEG_H
 
 #include <setjmp.h>
-#include <stdbool.h>
 #include <stdio.h> /* for jpeglib.h */
 
 #include <jpeglib.h>

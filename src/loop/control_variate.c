@@ -13,11 +13,11 @@
 #include <string.h>
 
 enum { POINTS, SEEN, WEIGHT, SEEN_SQUARE, PRODUCT, MOMENTS }; /* sums of 1, s, w, s^2, s w */
-_Static_assert(ORW_VARIATE_MOMENTS / ORW_VARIATE_TIMES == MOMENTS, "a moment for each sum");
-_Static_assert(ORW_REPORT_BASELINE + ORW_VARIATE_MOMENTS <= ORW_REPORT_SLOTS, "and a slot that travels");
-_Static_assert(ORW_REPORT_W2 < ORW_REPORT_EVALUATIONS && (int)ORW_REPORT_LEFT_OUT < (int)ORW_REPORT_ASKED &&
-                   (int)ORW_REPORT_ASKED < (int)ORW_REPORT_BASELINE,
-               "slots of its own for each");
+static_assert(ORW_VARIATE_MOMENTS / ORW_VARIATE_TIMES == MOMENTS, "a moment for each sum");
+static_assert(ORW_REPORT_BASELINE + ORW_VARIATE_MOMENTS <= ORW_REPORT_SLOTS, "and a slot that travels");
+static_assert(ORW_REPORT_W2 < ORW_REPORT_EVALUATIONS && (int)ORW_REPORT_LEFT_OUT < (int)ORW_REPORT_ASKED &&
+                  (int)ORW_REPORT_ASKED < (int)ORW_REPORT_BASELINE,
+              "slots of its own for each");
 
 static int time_of(float t) {
     const int k = (int)(t * ORW_VARIATE_TIMES);

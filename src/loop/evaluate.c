@@ -29,7 +29,7 @@
 
 static const orw_column common[] = {EVALUATION(ORW_COLUMN)};
 enum { SUSPECT = ORW_EVALUATION_COMMON - 1 };
-_Static_assert(sizeof common / sizeof *common == ORW_EVALUATION_COMMON, "the header promises so many columns");
+static_assert(sizeof common / sizeof *common == ORW_EVALUATION_COMMON, "the header promises so many columns");
 
 /* Where the rewards' columns begin: behind those of every experiment and the observer's. */
 static int rewards_at(const orw_observer *observer) {

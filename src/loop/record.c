@@ -58,7 +58,7 @@ static const orw_column metrics_columns[] = {METRICS(ORW_COLUMN)};
 enum { METRICS_COLUMNS = sizeof metrics_columns / sizeof *metrics_columns };
 static const orw_column timing_columns[] = {TIMING(ORW_COLUMN) ORW_COLUMNS_END};
 
-_Static_assert(ORW_REPORT_OWN + ORW_OWN_COLUMNS <= ORW_REPORT_EVALUATIONS, "a slot for each column of a method");
+static_assert(ORW_REPORT_OWN + ORW_OWN_COLUMNS <= ORW_REPORT_EVALUATIONS, "a slot for each column of a method");
 
 /* Behind the columns that there are. */
 static orw_status add_own_columns(const orw_method *method, orw_column *columns) {

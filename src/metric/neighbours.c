@@ -2,7 +2,6 @@
 #include "neighbours.h"
 
 #include <math.h>
-#include <stdbool.h>
 #include <stddef.h>
 
 enum { NEIGHBOURS = 3 };

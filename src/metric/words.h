@@ -2,7 +2,6 @@
 #ifndef ORW_METRIC_WORDS_H
 #define ORW_METRIC_WORDS_H
 
-#include <stdbool.h>
 #include <stdint.h>
 
 /* Is `word` in the text, as a whole word, in capitals or not? */

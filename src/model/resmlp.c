@@ -120,7 +120,7 @@ const orw_architecture orw_resmlp = {"resmlp", keys, build, forward, free, true,
 typedef struct folded_network {
     orw_network network;
     resmlp plan;
-    _Alignas(64) float numbers[];
+    alignas(64) float numbers[];
 } folded_network;
 
 /* C: the input layer's weights and below them its bias, each row less its mean. */

@@ -4,7 +4,6 @@
 #define ORW_PARALLEL_ALLOCATION_H
 
 #include <sched.h>
-#include <stdbool.h>
 
 #include "base/base.h"
 

@@ -34,7 +34,7 @@ static void make(const orw_items *items, int item, outcome *made) {
 }
 
 /* It leaves without the handlers of exit, which would flush and close what belongs to the parent. */
-static _Noreturn void work(const orw_items *items, int first, int step, outcome *made, FILE *pipe) {
+[[noreturn]] static void work(const orw_items *items, int first, int step, outcome *made, FILE *pipe) {
     for (int item = first; pipe && item < items->count; item += step) {
         make(items, item, made);
         if (fwrite(made, size_of(items), 1, pipe) != 1 || fflush(pipe) != 0 || made->status != ORW_OK) break;

@@ -17,6 +17,6 @@ bool orw_launcher_is_named(void);     /* by $MPIRUN */
 bool orw_launcher_is_installed(void); /* mpirun, on the PATH */
 bool orw_launcher_is_needed(const orw_launch *launch);
 /* In a child process: sets the environment and executes the job, or exits with status 2 after an error message. */
-_Noreturn void orw_launcher_exec(const orw_launch *launch);
+[[noreturn]] void orw_launcher_exec(const orw_launch *launch);
 
 #endif

@@ -23,12 +23,22 @@ const orw_option orw_python_options[] = {
      ORW_STAGE_EVALUATE},
     {.key = NULL}};
 
+/* The programs carry the worker's modules, so building them needs no Python. A form feed precedes each. */
+/* clang-format off */
 static const unsigned char adapter[] = {
-#include "orw_worker.h"
+#embed "../../python/orw/worker/errors.py" prefix('\f',) suffix(,)
+#embed "../../python/orw/worker/loading.py" prefix('\f',) suffix(,)
+#embed "../../python/orw/worker/reads.py" prefix('\f',) suffix(,)
+#embed "../../python/orw/worker/signature.py" prefix('\f',) suffix(,)
+#embed "../../python/orw/worker/samples.py" prefix('\f',) suffix(,)
+#embed "../../python/orw/worker/scores.py" prefix('\f',) suffix(,)
+#embed "../../python/orw/worker/serve.py" prefix('\f',) suffix(,)
     0};
+/* clang-format on */
+#define MODULES "errors loading reads signature samples scores serve"
 
 enum { MOST_LISTED = 112 };
-_Static_assert(8 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
+static_assert(8 + MOST_LISTED < ORW_WORKER_MORE, "room for the adapter's arguments");
 
 /* The texts of the words behind the interpreter's. */
 typedef struct arguments {
@@ -88,7 +98,7 @@ static void write_start(const orw_config *config, arguments *into) {
         ORW_FORMAT("sys.path.append(sys.argv.pop(1))\n"
                    "_, *_texts = sys.stdin.buffer.read(%zu).decode().split(chr(12))\n"
                    "sys.modules['orw_worker'] = type(sys)('orw_worker')\n"
-                   "for _name, _source in zip(_texts[::2], _texts[1::2]):\n"
+                   "for _name, _source in zip('" MODULES "'.split(), _texts):\n"
                    "    _module = sys.modules['orw_worker.' + _name] = type(sys)('orw_worker.' + _name)\n"
                    "    _module.__package__ = 'orw_worker'\n"
                    "    exec(compile(_source, _module.__name__, 'exec'), vars(_module))\n"

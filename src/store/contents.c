@@ -4,7 +4,7 @@
 #include <string.h>
 
 orw_status orw_store_kind(const char *path, char kind[ORW_STORE_KIND]) {
-    _Static_assert((int)ORW_STORE_KIND == (int)ORW_H5_KIND, "one length for both names");
+    static_assert((int)ORW_STORE_KIND == (int)ORW_H5_KIND, "one length for both names");
     return orw_h5_check(path, kind);
 }
 

@@ -2,6 +2,7 @@
  * against the file. */
 #include <inttypes.h>
 #include <jansson.h>
+#include <stdckdint.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -19,7 +20,7 @@ static orw_status parse_shape(const orw_shard *shard, orw_stored *t, const json_
         if (!json_is_integer(size) || json_integer_value(size) < 0)
             return REFUSE(shard, "tensor %s: shape[%d] is no non-negative integer", t->name, i);
         t->shape[i] = json_integer_value(size);
-        if (__builtin_mul_overflow(*count, (uint64_t)t->shape[i], count) || *count > UINT64_MAX / sizeof(double))
+        if (ckd_mul(count, *count, (uint64_t)t->shape[i]) || *count > UINT64_MAX / sizeof(double))
             return REFUSE(shard, "tensor %s: its shape has more elements than can be counted", t->name);
     }
     return ORW_OK;

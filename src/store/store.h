@@ -276,6 +276,6 @@ orw_status orw_adapters_save_peft(const char *path, const orw_network *adapted, 
  *     ORW_COLUMNS_ALL(LIST, COUNT);  does not compile unless every index has its column */
 #define ORW_COLUMN_AT(index, name, unit, help)  [index] = {#name, unit, help},
 #define ORW_COLUMN_ONE(index, name, unit, help) +1
-#define ORW_COLUMNS_ALL(LIST, count)            _Static_assert(0 LIST(ORW_COLUMN_ONE) == (count), "columns without a name")
+#define ORW_COLUMNS_ALL(LIST, count)            static_assert(0 LIST(ORW_COLUMN_ONE) == (count), "columns without a name")
 
 #endif

@@ -15,7 +15,7 @@ enum { BLOCK = 12 }; /* rows that a block of statistics may have */
 #define TOTALS "total|totals|grand total|subtotal|sum|summe|gesamt|ergebnis|average|mittelwert"
 
 enum { SUM, COUNT, DEVIATION, VARIANCE, MEAN, MEDIAN, MINIMUM, MAXIMUM, KINDS };
-_Static_assert((int)KINDS == (int)ORW_STATISTICS, "a label is kept for each kind");
+static_assert((int)KINDS == (int)ORW_STATISTICS, "a label is kept for each kind");
 
 /* The kind of statistic that a cell like "Std. dev. (all)" or "Steel Total" names, or KINDS. */
 static int kind_of(const char *cell) {

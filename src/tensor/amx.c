@@ -88,7 +88,7 @@ struct place {
 WITH_TILES INLINE void add_products(const int ROWS, const int COLUMNS, int steps, const struct factor *a,
                                     const struct factor *b, const struct place *from, const struct place *to) {
     const uint32_t *x = a->at, *w = b->at;
-    __asm__ volatile("" ::: "memory"); /* GCC 12's loads of tiles do not say that they read memory */
+    __asm__ volatile("" ::: "memory"); /* GCC's loads of tiles do not say that they read memory */
     TILE_ZERO(0);
     TILE_ZERO(1);
     TILE_ZERO(2);

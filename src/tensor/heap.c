@@ -22,7 +22,7 @@ struct piece {
     struct piece *next, *previous; /* in the list of free pieces */
     bool free;
 };
-_Static_assert(sizeof(struct piece) <= HEADER, "a piece's memory is aligned like an arena's");
+static_assert(sizeof(struct piece) <= HEADER, "a piece's memory is aligned like an arena's");
 
 void orw_heap_reset(struct heap *heap) {
     orw_arena_reset(heap->arena);

@@ -10,7 +10,6 @@
 #ifndef ORW_TENSOR_INTEGERS_H
 #define ORW_TENSOR_INTEGERS_H
 
-#include <stdbool.h>
 #include <stddef.h>
 
 #define ORW_INTEGER_LENGTH 32700.0f

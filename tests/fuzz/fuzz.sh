@@ -14,13 +14,13 @@ here=tests/fuzz
 skip() { echo "make fuzz: SKIP: $1"; exit 0; }
 
 mkdir -p "$build" "$keep" || exit 2
-command -v clang > /dev/null || skip "clang: not found, expected it with its runtime (Debian: clang and libclang-rt-14-dev)"
+clang=$(command -v clang-22 || command -v clang) || skip "clang: not found, expected version 22 or later"
 echo 'int LLVMFuzzerTestOneInput(const char *data, long size) { return data != 0 && size < 0; }' |
-    clang -fsanitize=fuzzer,address,undefined -x c -o "$build/probe" - 2> /dev/null ||
-    skip "clang has no libFuzzer with sanitizers, expected its runtime (Debian: libclang-rt-14-dev)"
+    "$clang" -fsanitize=fuzzer,address,undefined -x c -o "$build/probe" - 2> /dev/null ||
+    skip "clang has no libFuzzer with sanitizers, expected its runtime (Debian: libclang-rt-22-dev)"
 
 # The compiler behind mpicc, as Open MPI and MPICH let it be chosen.
-export OMPI_CC=clang MPICH_CC=clang
+export OMPI_CC="$clang" MPICH_CC="$clang"
 ${MAKE:-make} BUILD="$build" FUZZER=1 fuzzers || exit 2
 
 # The names are ours and hold no blanks.

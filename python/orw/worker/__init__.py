@@ -1,5 +1,5 @@
 """Serves a plain function as a reward: `reward = python:FILE.py[:FUNCTION]` (docs/rewards.md).
 
-The programs carry these files and hand them to the interpreter in the order of the Makefile's WORKER. So each imports only earlier ones,
+The programs carry these files and hand them to the interpreter in the order of src/reward/python.c. So each imports only earlier ones,
 nothing else of the package, and NumPy only when it is needed.
 """

@@ -4,7 +4,6 @@
 #define ORW_CHILD_WATCHDOG_H
 
 #include <limits.h>
-#include <stdbool.h>
 #include <sys/types.h>
 
 typedef struct orw_watchdog {
