@@ -167,12 +167,19 @@ static void print_usage(FILE *out, const tune_card *card) {
 
 /* ---------------------------------------------------------------- the card -------------------------------------- */
 
+/* The model that the run's own base model was adapted from, if it was. */
+static const char *base_of(const orw_dictionary *keys) {
+    const char *base = value_or(keys, "base.init", "none");
+    return strcmp(base, "none") == 0 ? value_or(keys, "pretrain.start", base) : base;
+}
+
 static void print_origin(FILE *out, const tune_card *card, const orw_download *origin) {
     const orw_dictionary *keys = card->settings->keys;
     const char *text = value_or(keys, "reward.text", NULL);
     fputs("# A model fine-tuned by `orw tune`\n\n- Base model: ", out);
-    print_code(out, *origin->repository ? origin->repository
-                                        : ORW_REDACTED("base.init", value_or(keys, "base.init", "none")));
+    print_code(out, *origin->repository ? origin->repository : ORW_REDACTED("base.init", base_of(keys)));
+    if (strcmp(value_or(keys, "base.init", "none"), "none") == 0)
+        fputs(", adapted to a folder of pictures before it was tuned and evaluated", out);
     fprintf(out, ". Its licence%s and its limits apply to this model too.\n- Reward, which was maximised: ",
             *origin->licence ? ORW_FORMAT(" (%s)", origin->licence) : "");
     print_code(out, ORW_REDACTED("reward", value_or(keys, "reward", "none")));
@@ -182,7 +189,7 @@ static void print_origin(FILE *out, const tune_card *card, const orw_download *o
 }
 
 static void print_card(FILE *out, const tune_card *card, const char *earlier, const char *digest) {
-    const orw_download origin = origin_of(value_or(card->settings->keys, "base.init", "none"));
+    const orw_download origin = origin_of(base_of(card->settings->keys));
     const bool blended = orw_network_blend_until(card->network) > 0;
     const char *end = strstr(earlier, CARD_END);
     print_metadata(out, earlier, origin.repository);

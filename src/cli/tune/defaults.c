@@ -94,7 +94,8 @@ orw_status orw_tune_take_defaults(const tune_request *request, const orw_diction
     settings->keys = NULL;
     ORW_CALL(orw_dictionary_create(&settings->keys));
     ORW_CALL(orw_dictionary_create(&todays));
-    ORW_CALL(orw_tune_read_keys(ORW_FORMAT("%s/examples/%s.conf", orw_source_directory(), settings->kind), todays));
+    for (char *rest = ORW_FORMAT("%s", settings->kind), *name; (name = strsep(&rest, " "));)
+        ORW_CALL(orw_tune_read_keys(ORW_FORMAT("%s/examples/%s.conf", orw_source_directory(), name), todays));
     const bool begun =
         orw_tune_is_begun(request, now, folder) && (!*folder->kind || strcmp(folder->kind, settings->kind) == 0);
     if (begun && !*folder->kind) ORW_CALL(orw_tune_migrate_defaults(todays, folder));

@@ -92,7 +92,7 @@ static orw_status check_input(const tune_request *request, const tune_settings *
 }
 
 static orw_status check_inputs(const tune_request *request, const tune_settings *settings) {
-    static const char *const keys[] = {"data.set",     "data.test", "base.init",   "autoencoder.init",
+    static const char *const keys[] = {"data.set",     "data.test", "base.init",   "autoencoder.init", "pretrain.start",
                                        "reward.files", "sd3.model", "sd3.decoder", "sd3.prompts"};
     for (size_t k = 0; k < sizeof keys / sizeof *keys; k++) {
         const char *at = orw_dictionary_get(settings->keys, keys[k]);

@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
-#include <sys/mman.h>
 
 #include "../table.h"
 #include "base/home.h"
@@ -315,16 +314,6 @@ static orw_status read_given(const tune_request *request, orw_dictionary *given)
     return set_prompts(request->prompts, given);
 }
 
-/* `orw run` looks for the driver in its file alone. */
-static orw_status name_driver(tune_settings *settings) {
-    const char *driver = orw_dictionary_get(settings->keys, "experiment.driver");
-    const int file = memfd_create("driver", 0);
-    if (file < 0 || (driver && dprintf(file, "experiment.driver = %s\n", driver) < 0))
-        return orw_error(ORW_ERR_SYSTEM, "out of memory");
-    orw_format(settings->defaults, "/proc/self/fd/%d", file);
-    return ORW_OK;
-}
-
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL, *now = NULL;
     ORW_LOCAL(orw_tune_folder_clear) tune_folder folder = {0};
@@ -337,12 +326,14 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(set_reward(request, settings->keys));
     ORW_CALL(orw_dictionary_add(now, settings->keys));
     ORW_CALL(orw_dictionary_add(now, given));
+    if (strcmp(settings->kind, "tune-folder") == 0)
+        orw_tune_choose_for_folder(request, now, &folder, is_plain_text(request, given), settings);
     ORW_CALL(orw_tune_take_defaults(request, now, &folder, settings));
-    ORW_CALL(name_driver(settings));
     const bool drops = settings->table && !orw_dictionary_get(settings->keys, "data.drop"); /* unless defaults choose */
     ORW_CALL(orw_tune_set_target(request, given, settings));
     ORW_CALL(set_options(request, settings));
     ORW_CALL(set_keys(given, settings));
+    ORW_CALL(orw_tune_check_start(request, settings));
     if (drops) ORW_CALL(drop_results(settings->keys));
     return settings->table ? set_table_budget(request->calls, settings) : set_image_budget(request, settings);
 }

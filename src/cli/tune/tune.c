@@ -58,28 +58,27 @@ static void close_file(FILE **file) {
 }
 
 /* The output of `orw run --plan --cost`. The keys go on its command line, since nothing is written before they are
- * known to be valid. A list of many columns, which is too long for an argument, goes into a file in memory. */
+ * known to be valid. A file in memory has the driver, which `orw run` looks for there, and any list of many columns
+ * that is too long for an argument. */
 static int ask_for_plan(const tune_request *request, const tune_settings *settings, const tune_run *run,
                         char **answer) {
     enum { FIXED = 7 };
     const int keys = orw_dictionary_size(settings->keys);
-    const char *const fixed[FIXED] = {run->orw, "run", settings->defaults, "--out", request->out, "--plan", "--cost"};
     ORW_LOCAL(orw_free) char *texts = malloc((size_t)keys * ORW_FORMATTED);
     ORW_LOCAL(orw_free) const char **command = calloc((size_t)(FIXED + keys + SWITCHES + 1), sizeof *command);
     ORW_LOCAL(close_file) FILE *lists = fdopen(memfd_create("lists", 0), "w");
     if (!texts || !command || !lists) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));
-    const char *with_lists = ORW_FORMAT("/proc/self/fd/%d", fileno(lists));
+    const char *file = ORW_FORMAT("/proc/self/fd/%d", fileno(lists));
+    const char *const fixed[FIXED] = {run->orw, "run", file, "--out", request->out, "--plan", "--cost"};
     const char **word = mempcpy(command, fixed, sizeof fixed);
-    orw_tune_print_key(lists, "inherit", settings->defaults);
     for (int i = 0; i < keys; i++) {
         const char *key, *value;
         orw_dictionary_at(settings->keys, i, &key, &value);
-        if (settings->table && strlen(value) > ORW_OUTPUT && orw_is_choice("data.types|data.fix", key)) {
+        if (strcmp(key, "experiment.driver") == 0 ||
+            (settings->table && strlen(value) > ORW_OUTPUT && orw_is_choice("data.types|data.fix", key)))
             orw_tune_print_key(lists, key, value);
-            command[2] = with_lists;
-        } else {
+        else
             *word++ = orw_format(texts + (size_t)i * ORW_FORMATTED, "--set=%s=%s", key, value);
-        }
     }
     add_switches(request, word);
     if (fflush(lists) != 0) return orw_cli_status(orw_error(ORW_ERR_SYSTEM, "out of memory"));

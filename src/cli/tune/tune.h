@@ -27,15 +27,14 @@ typedef struct tune_request {
 /* The keys of a configuration, by their full names. */
 typedef struct tune_settings {
     orw_dictionary *keys;
-    const char *kind;             /* names their defaults in examples/; tune.conf stores this name */
-    char record[ORW_FORMATTED];   /* the lines of tune.conf that keep the defaults */
-    char defaults[ORW_FORMATTED]; /* a configuration with the driver alone, for the plan */
-    bool table;                   /* the samples are designs */
-    bool diffusion;               /* the base model is one of diffusers */
-    bool lora;                    /* adapters are trained, and go into TUNE_LORA */
-    const char *length_key;       /* the one key that a larger budget changes */
-    long calls;                   /* of the reward, at most, in a run that is not interrupted */
-    orw_call_schedule schedule;   /* of pictures */
+    const char *kind;           /* the files of their defaults in examples/, in order; tune.conf stores this */
+    char record[ORW_FORMATTED]; /* the lines of tune.conf that keep the defaults */
+    bool table;                 /* the samples are designs */
+    bool diffusion;             /* the base model is one of diffusers */
+    bool lora;                  /* adapters are trained, and go into TUNE_LORA */
+    const char *length_key;     /* the one key that a larger budget changes */
+    long calls;                 /* of the reward, at most, in a run that is not interrupted */
+    orw_call_schedule schedule; /* of pictures */
 } tune_settings;
 
 /* What tune.conf in --out says; all is empty where there is none. */
@@ -76,6 +75,11 @@ orw_status orw_tune_take_defaults(const tune_request *request, const orw_diction
 /* migrate_folder.c: for a tune.conf without defaults. The second is called if its run goes on. */
 orw_status orw_tune_migrate_folder(const char *text, tune_folder *folder);
 orw_status orw_tune_migrate_defaults(const orw_dictionary *todays, tune_folder *folder);
+
+/* photographs.c: gives a folder of photographs the defaults of diffusion models, with `text` those for one. */
+void orw_tune_choose_for_folder(const tune_request *request, const orw_dictionary *now, const tune_folder *folder,
+                                bool text, tune_settings *settings);
+orw_status orw_tune_check_start(const tune_request *request, const tune_settings *settings); /* is its model at hand? */
 
 /* sd3.c: the files of that driver, for the model file `path`. */
 orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings);
