@@ -148,11 +148,11 @@ static orw_status time_metrics(trial *self, int count, double *seconds) {
 
 /* ---------------------------------------------------------------- counts ---------------------------------------- */
 
-/* Forward passes that draw one sample. A blended policy asks its reference, too. */
+/* Forward passes that draw one sample. A blended policy asks its reference too, and at first nothing else. */
 static double passes_of(const trial *self, const orw_solver *solver) {
     const orw_network *network = self->setup->network;
     return orw_solver_evaluations(solver, network, 1) +
-           orw_solver_evaluations(solver, network, orw_network_blend_until(network));
+           fmax(0, orw_solver_evaluations(solver, network, orw_network_blend_until(network)) - 1);
 }
 
 static int piece_of(const trial *self, int batch) {

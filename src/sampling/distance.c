@@ -78,8 +78,9 @@ orw_status orw_velocity_distance(const orw_sample_set *set, uint64_t seed, const
                       .guidance = set->settings->guidance,
                       .seed = seed,
                       .from = (float)set->settings->time_from};
-    ORW_CALL(orw_fill_row(set, row, solver ? "trajectories" : "distance", solver ? on_trajectory : on_path, &self));
     *distance = 0;
+    if (set->policy->values == setup->reference) return ORW_OK;
+    ORW_CALL(orw_fill_row(set, row, solver ? "trajectories" : "distance", solver ? on_trajectory : on_path, &self));
     for (int i = 0; i < batch->plan.batch; i++)
         if (!batch->left_out[i]) *distance += orw_result_row(set, row + 1)[i] / present;
     return ORW_OK;

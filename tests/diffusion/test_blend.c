@@ -19,17 +19,26 @@ static const float t[B] = {0.6f, 0.125f, 0.25f, 0.05f, 0.2f}, g[B] = {1, 0.25f, 
 static const int labels[B] = {0, 2, 1, 1, -1};
 static float x[B * D];
 
-static void velocity(orw_tape *tape, orw_field field, float *v) {
-    if (!run(field.network, tape, field.values, B, x, t, labels, v)) abort();
+static void velocity_at(orw_tape *tape, orw_field field, const float *times, float *v) {
+    if (!run(field.network, tape, field.values, B, x, times, labels, v)) abort();
 }
 
+static void velocity(orw_tape *tape, orw_field field, float *v) {
+    velocity_at(tape, field, t, v);
+}
+
+/* Also where all samples, or all but one, are at a solver's first step. */
 static bool is_blend(orw_tape *tape, orw_field blended, orw_field tuned, orw_field reference) {
+    static const float none[B] = {0}, last[B] = {[B - 1] = 1};
+    const float *const times[] = {t, none, last}, *const shares[] = {g, none, last};
     float v[B * D], v_net[B * D], v_ref[B * D];
-    velocity(tape, blended, v);
-    velocity(tape, tuned, v_net);
-    velocity(tape, reference, v_ref);
-    for (int i = 0; i < B * D; i++)
-        if (!(fabsf(v[i] - v_ref[i] - g[i / D] * (v_net[i] - v_ref[i])) < 1e-3f)) return false;
+    for (int k = 0; k < 3; k++) {
+        velocity_at(tape, blended, times[k], v);
+        velocity_at(tape, tuned, times[k], v_net);
+        velocity_at(tape, reference, times[k], v_ref);
+        for (int i = 0; i < B * D; i++)
+            if (!(fabsf(v[i] - v_ref[i] - shares[k][i / D] * (v_net[i] - v_ref[i])) < 1e-3f)) return false;
+    }
     return true;
 }
 

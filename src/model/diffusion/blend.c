@@ -35,11 +35,20 @@ static orw_input select_samples(const orw_pass *pass, const orw_input *in, const
     return part;
 }
 
+/* At a solver's first step the trained network has no share. */
+static bool is_at_noise(const orw_input *in) {
+    for (int i = 0; in->t && i < in->t->shape[0]; i++)
+        if (in->t->data[i] != 0) return false;
+    return in->t;
+}
+
 orw_tensor *orw_blend_velocity(const orw_pass *pass, const orw_input *in, orw_velocity_pass velocity) {
     const orw_network *network = pass->network;
     orw_tape *tape = pass->tape;
     /* Frozen parameters are laid out as trained ones are, so the reference's are a flat vector. */
     float *reference = network->blend_until > 0 ? network->parameter[network->reference_first].held : NULL;
+    const orw_pass on_reference = {.network = network, .tape = tape, .values = reference};
+    if (reference && !pass->grads && is_at_noise(in)) return velocity(&on_reference, in);
     orw_tensor *v = velocity(pass, in);
     if (!v || !reference || (pass->values == reference && !pass->grads)) return v;
 
@@ -59,7 +68,7 @@ orw_tensor *orw_blend_velocity(const orw_pass *pass, const orw_input *in, orw_ve
 
     const orw_input part = select_samples(pass, in, early, count);
     if (!part.x) return NULL;
-    orw_tensor *v_ref = velocity(&(orw_pass){.network = network, .tape = tape, .values = reference}, &part);
+    orw_tensor *v_ref = velocity(&on_reference, &part);
     v_ref = orw_embedding(tape, orw_reshape(tape, v_ref, 2, (int[]){count, D}), among_early, batch);
     v_ref = orw_reshape(tape, v_ref, v->rank, v->shape);
     return orw_add(tape, orw_scale_samples(tape, v, own_share), orw_scale_samples(tape, v_ref, reference_share));
