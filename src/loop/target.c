@@ -30,7 +30,7 @@ enum { ROUND, PROMPT, REWARD, COLUMNS };
 orw_status orw_target_open(orw_finetune_state *state) {
     static const orw_column columns[] = {
         [ROUND] = {"round", "", "in which the base model drew the sample"},
-        [PROMPT] = {"prompt", "", "number of its class or prompt; 0 without any"},
+        [PROMPT] = {"prompt", "", "number of its class or prompt; 0 where all share one F"},
         [REWARD] = {"reward", "reward", "-inf: it has no score, and ranks last; NaN: it is left out"},
         ORW_COLUMNS_END};
     return state->settings.weight.best_of == 0
@@ -44,15 +44,21 @@ static double reward_of(const orw_finetune_state *state, const orw_batch *batch,
     return orw_is_unscored(state->setup->rewards, batch, i) ? -INFINITY : batch->reward[i];
 }
 
-static int prompt_of(const orw_batch *batch, int i) {
-    return (batch->turn + i) % batch->groups;
+/* How many have an F of their own. Too many for that, such as ImageNet's classes, share one. */
+static int prompts_of(const orw_finetune_state *state) {
+    const double prompts = state->batch->groups;
+    const bool rare = 4 * prompts > state->batch->plan.batch;
+    return rare && prompts * state->settings.weight.best_of > state->settings.weight.base_samples ? 1 : (int)prompts;
+}
+
+static int prompt_of(const orw_finetune_state *state, const orw_batch *batch, int i) {
+    return (batch->turn + i) % prompts_of(state);
 }
 
 /* With fewer than N samples of a prompt, not even the best of them would meet the target. */
 static bool is_short_of_samples(const orw_finetune_state *state) {
     const double asked = state->settings.weight.base_samples;
-    return (double)state->base_rewards->rows <
-           fmax(asked, (double)state->settings.weight.best_of * state->batch->groups);
+    return (double)state->base_rewards->rows < fmax(asked, (double)state->settings.weight.best_of * prompts_of(state));
 }
 
 /* Over `count` rounds, the last of which is `skipped` before the newest. */
@@ -83,20 +89,25 @@ orw_status orw_target_collect(orw_finetune_state *state) {
     if (state->behaviour.moved || !is_short_of_samples(state)) return ORW_OK;
     for (int i = 0; i < batch->plan.batch; i++)
         ORW_CALL(orw_table_append(
-            base, (double[COLUMNS]){(double)state->round, prompt_of(batch, i), reward_of(state, batch, i)}));
+            base, (double[COLUMNS]){(double)state->round, prompt_of(state, batch, i), reward_of(state, batch, i)}));
     return ORW_OK;
 }
 
+typedef struct rank {
+    double log_f;
+    double most; /* 0, unless the sample beats all n base samples: the share N / (N + n) that the target gives such */
+} rank;
+
 /* F: the share of the prompt's base samples that a reward beats. Ties count half, and so does the sample itself, which
  * keeps F above 0. */
-static double win_rate(const orw_table *base, int prompt, double reward) {
+static rank rank_of(const orw_table *base, int prompt, double reward, double n) {
     double wins = 0.5, count = 1;
     for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS) {
         if (row[PROMPT] != prompt || isnan(row[REWARD])) continue;
         wins += (row[REWARD] < reward) + 0.5 * (row[REWARD] == reward);
         count++;
     }
-    return wins / count;
+    return (rank){log(wins / count), wins == count - 0.5 ? n / (n + count - 1) : 0};
 }
 
 /* ---------------------------------------------------------------- tau ------------------------------------------- */
@@ -104,24 +115,42 @@ static double win_rate(const orw_table *base, int prompt, double reward) {
 /* The samples first, first + step, ... of a batch, which share a tau. */
 typedef struct group {
     orw_batch *batch;
-    const double *log_f; /* [plan.batch] */
+    const rank *ranks; /* [plan.batch] */
     int first, step;
     double aim, least_share; /* of the weighted mean of log F; of the effective sample size */
     double mean, share;      /* what set_weights has made of them */
 } group;
+
+/* F cannot tell how far a sample lies beyond all base samples, and a network that shifts its samples sends many there.
+ * Returns the factor on their weights that leaves them the target's share, or as much more as keeps the mean weight of
+ * the other samples within 1 / least_share. */
+static double beyond_factor(const group *self, double tau, double top, int count) {
+    double beyond = 0, within = 0, most = 0;
+    int others = 0;
+    for (int i = self->first; i < self->batch->plan.batch; i += self->step) {
+        if (self->batch->left_out[i]) continue;
+        *(self->ranks[i].most > 0 ? &beyond : &within) += exp(tau * self->ranks[i].log_f - top);
+        most = fmax(most, self->ranks[i].most);
+        others += self->ranks[i].most == 0;
+    }
+    most = fmax(most, 1 - others / (self->least_share * count));
+    return beyond > most * (beyond + within) && within > 0 ? most / (1 - most) * within / beyond : 1;
+}
 
 static void set_weights(group *self, double tau) {
     orw_batch *batch = self->batch;
     double top = -INFINITY, sum = 0, squares = 0, moment = 0;
     int count = 0;
     for (int i = self->first; i < batch->plan.batch; i += self->step)
-        if (!batch->left_out[i]) top = fmax(top, tau * self->log_f[i]), count++;
+        if (!batch->left_out[i]) top = fmax(top, tau * self->ranks[i].log_f), count++;
+    const double factor = beyond_factor(self, tau, top, count);
     for (int i = self->first; i < batch->plan.batch; i += self->step) {
-        const double weight = batch->left_out[i] ? 0 : exp(tau * self->log_f[i] - top);
+        const rank *own = self->ranks + i;
+        const double weight = batch->left_out[i] ? 0 : exp(tau * own->log_f - top) * (own->most > 0 ? factor : 1);
         batch->weight[i] = weight < 1e-8 ? 0 : (float)weight; /* subnormal gradients are slow */
         sum += weight;
         squares += weight * weight;
-        moment += weight * self->log_f[i];
+        moment += weight * own->log_f;
     }
     for (int i = self->first; i < batch->plan.batch && count; i += self->step) batch->weight[i] *= (float)(count / sum);
     self->mean = count ? moment / sum : self->aim;
@@ -152,17 +181,16 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
     if (on_base) share = orw_target_base_ess(state);
     const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups && !on_base ? batch->groups : 1;
     const double n = state->settings.weight.best_of;
-    ORW_LOCAL(orw_free) double *log_f = calloc((size_t)size, sizeof *log_f);
-    if (!log_f) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
+    ORW_LOCAL(orw_free) rank *ranks = calloc((size_t)size, sizeof *ranks);
+    if (!ranks) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
     state->target.win_rate = state->target.short_share = batch->tau = 0;
     for (int i = 0; i < size; i++) {
         if (batch->left_out[i]) continue;
-        const double f = win_rate(state->base_rewards, prompt_of(batch, i), reward_of(state, batch, i));
-        state->target.win_rate += f / orw_batch_present(batch);
-        log_f[i] = log(f);
+        ranks[i] = rank_of(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i), n);
+        state->target.win_rate += exp(ranks[i].log_f) / orw_batch_present(batch);
     }
     for (int g = 0; g < groups; g++) {
-        group own = {.batch = batch, .log_f = log_f, .first = g, .step = groups, .aim = -1 / n, .least_share = share};
+        group own = {.batch = batch, .ranks = ranks, .first = g, .step = groups, .aim = -1 / n, .least_share = share};
         batch->tau += find_tau(&own, n) / groups;
         state->target.short_share += (own.mean < 1.001 * own.aim ? 1.0 : 0.0) / groups;
     }

@@ -10,7 +10,7 @@ typedef double (*reward_rule)(int prompt, double quantile);
 
 typedef struct weighed {
     double tau, share, win_rate, short_share;
-    double mean_log[2]; /* weighted, of the quantile; by prompt */
+    double mean_log[BATCH]; /* weighted, of the quantile; by prompt */
     float weight[BATCH];
 } weighed;
 
@@ -95,9 +95,39 @@ static void test_rewards(fixture *self) {
        "a failure ranks last, whatever stands for it");
 }
 
+/* The base model's best sample lies just below the quantile 1 - 1 / (2 BATCH). */
+static double share_beyond(const weighed *w, double best_of) {
+    double sum = 0;
+    for (int i = 0; i < BATCH; i++) sum += quantile_of(i, 1, best_of) > quantile_of(BATCH - 1, 1, 1) ? w->weight[i] : 0;
+    return sum / BATCH;
+}
+
+static void test_beyond(fixture *self) {
+    weighed w = {0};
+    ok(weigh(self, smooth, 1, 200, 0.1, &w) == ORW_OK && fabs(share_beyond(&w, 200) - N / (N + 400.0)) < 1e-4,
+       "samples that beat all of the base model's get the target's share of the weight: %g", share_beyond(&w, 200));
+    ok(weigh(self, smooth, 1, 2000, 0.5, &w) == ORW_OK && w.share > 0.3 && share_beyond(&w, 2000) < 0.85,
+       "where nearly all do, the few others do not get the rest: %g, at an effective share of %g",
+       share_beyond(&w, 2000), w.share);
+}
+
+static double alike(int prompt, double quantile) {
+    return quantile + 1e-6 * prompt;
+}
+
+static void test_many_prompts(fixture *self) {
+    weighed w = {0};
+    ok(weigh(self, alike, BATCH / 2, 1, 0.1, &w) == ORW_OK && w.weight[BATCH - 1] > 2 * w.weight[BATCH / 2],
+       "prompts of two samples each are ranked together");
+    ok(weigh(self, alike, BATCH / 8, 1, 0.1, &w) == ORW_OK && w.weight[BATCH - 1] == w.weight[BATCH - BATCH / 8],
+       "and those of eight each by itself");
+}
+
 static void tests(fixture *self) {
     test_tau(self);
     test_rewards(self);
+    test_beyond(self);
+    test_many_prompts(self);
 }
 
 int main(int argc, char **argv) {
