@@ -21,7 +21,9 @@ MPI_PREFIXES = ("..", "../../../..")
 
 
 def output(*command: str | Path, **variables: str) -> str:
-    done = subprocess.run(command, env={**os.environ, **variables}, capture_output=True, text=True)
+    """The loader takes Debian's libraries, also where a GCC from elsewhere has put its own first."""
+    system = f"/usr/lib/{os.uname().machine}-linux-gnu"
+    done = subprocess.run(command, env={**os.environ, "LD_LIBRARY_PATH": system, **variables}, capture_output=True, text=True)
     if done.returncode:
         raise SystemExit(f"{done.stderr}orw: error: the wheel was not built, since {command[0]} failed")
     return done.stdout

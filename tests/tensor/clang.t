@@ -8,7 +8,7 @@ isas=portable
 [ "$(uname -m)" = x86_64 ] && isas='portable avx2 avx512'
 # Warnings come from the front end, so code is generated only for the widest instruction set.
 for isa in $isas; do
-    flags='-Werror -fsyntax-only'
+    flags='-Werror -fsyntax-only -Wno-unused-command-line-argument'
     [ "$isa" != "${isas##* }" ] || flags=-Werror
     OMPI_CC=clang-22 MPICH_CC=clang-22 run make -C "$ORW_ROOT" BUILD="$PWD/build" SANITIZE=1 CFLAGS_EXTRA="$flags" \
         "$PWD/build/obj/src/tensor/kernels_$isa.o"
