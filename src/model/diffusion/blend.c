@@ -48,6 +48,7 @@ orw_tensor *orw_blend_velocity(const orw_pass *pass, const orw_input *in, orw_ve
     /* Frozen parameters are laid out as trained ones are, so the reference's are a flat vector. */
     float *reference = network->blend_until > 0 ? network->parameter[network->reference_first].held : NULL;
     const orw_pass on_reference = {.network = network, .tape = tape, .values = reference};
+    /* cppcheck-suppress returnDanglingLifetime ; the result lies on the tape */
     if (reference && !pass->grads && is_at_noise(in)) return velocity(&on_reference, in);
     orw_tensor *v = velocity(pass, in);
     if (!v || !reference || (pass->values == reference && !pass->grads)) return v;
