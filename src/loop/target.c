@@ -1,7 +1,8 @@
 /* target.c - one sample as good as the best of N samples of the base model. With F the distribution function of the
  * base model's rewards, the best of N has the density q(x) N F(r(x))^(N-1), under which the mean of log F is -1/N. The
  * paper's loop on the reward log F gets there when its taus sum to N - 1. A network learns each round only in part, so
- * tau is chosen by feedback: it brings the weighted mean of log F to -1/N, and is negative beyond the target.
+ * tau is chosen by feedback, and is negative beyond the target. Weights that only met the target would leave the run at
+ * rest short of it, so they aim as far past it as the batch falls short.
  * The loop favours what the network draws reliably, and so loses diversity with each refresh. Under weight.base_ess it
  * therefore begins on the base model's own samples, if they can be weighted to the target, and refreshes only at the
  * end, to make up for what the network has failed to learn from them. */
@@ -93,21 +94,16 @@ orw_status orw_target_collect(orw_finetune_state *state) {
     return ORW_OK;
 }
 
-typedef struct rank {
-    double log_f;
-    double most; /* 0, unless the sample beats all n base samples: the share N / (N + n) that the target gives such */
-} rank;
-
 /* F: the share of the prompt's base samples that a reward beats. Ties count half, and so does the sample itself, which
  * keeps F above 0. */
-static rank rank_of(const orw_table *base, int prompt, double reward, double n) {
+static double win_rate(const orw_table *base, int prompt, double reward) {
     double wins = 0.5, count = 1;
     for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS) {
         if (row[PROMPT] != prompt || isnan(row[REWARD])) continue;
         wins += (row[REWARD] < reward) + 0.5 * (row[REWARD] == reward);
         count++;
     }
-    return (rank){log(wins / count), wins == count - 0.5 ? n / (n + count - 1) : 0};
+    return wins / count;
 }
 
 /* ---------------------------------------------------------------- tau ------------------------------------------- */
@@ -115,42 +111,24 @@ static rank rank_of(const orw_table *base, int prompt, double reward, double n) 
 /* The samples first, first + step, ... of a batch, which share a tau. */
 typedef struct group {
     orw_batch *batch;
-    const rank *ranks; /* [plan.batch] */
+    const double *log_f; /* [plan.batch] */
     int first, step;
     double aim, least_share; /* of the weighted mean of log F; of the effective sample size */
     double mean, share;      /* what set_weights has made of them */
 } group;
-
-/* F cannot tell how far a sample lies beyond all base samples, and a network that shifts its samples sends many there.
- * Returns the factor on their weights that leaves them the target's share, or as much more as keeps the mean weight of
- * the other samples within 1 / least_share. */
-static double beyond_factor(const group *self, double tau, double top, int count) {
-    double beyond = 0, within = 0, most = 0;
-    int others = 0;
-    for (int i = self->first; i < self->batch->plan.batch; i += self->step) {
-        if (self->batch->left_out[i]) continue;
-        *(self->ranks[i].most > 0 ? &beyond : &within) += exp(tau * self->ranks[i].log_f - top);
-        most = fmax(most, self->ranks[i].most);
-        others += self->ranks[i].most == 0;
-    }
-    most = fmax(most, 1 - others / (self->least_share * count));
-    return beyond > most * (beyond + within) && within > 0 ? most / (1 - most) * within / beyond : 1;
-}
 
 static void set_weights(group *self, double tau) {
     orw_batch *batch = self->batch;
     double top = -INFINITY, sum = 0, squares = 0, moment = 0;
     int count = 0;
     for (int i = self->first; i < batch->plan.batch; i += self->step)
-        if (!batch->left_out[i]) top = fmax(top, tau * self->ranks[i].log_f), count++;
-    const double factor = beyond_factor(self, tau, top, count);
+        if (!batch->left_out[i]) top = fmax(top, tau * self->log_f[i]), count++;
     for (int i = self->first; i < batch->plan.batch; i += self->step) {
-        const rank *own = self->ranks + i;
-        const double weight = batch->left_out[i] ? 0 : exp(tau * own->log_f - top) * (own->most > 0 ? factor : 1);
+        const double weight = batch->left_out[i] ? 0 : exp(tau * self->log_f[i] - top);
         batch->weight[i] = weight < 1e-8 ? 0 : (float)weight; /* subnormal gradients are slow */
         sum += weight;
         squares += weight * weight;
-        moment += weight * own->log_f;
+        moment += weight * self->log_f[i];
     }
     for (int i = self->first; i < batch->plan.batch && count; i += self->step) batch->weight[i] *= (float)(count / sum);
     self->mean = count ? moment / sum : self->aim;
@@ -158,10 +136,11 @@ static void set_weights(group *self, double tau) {
 }
 
 /* Away from tau = 0 the mean moves one way and the effective sample size falls, so one bisection finds where the first
- * of them meets its bound. Where ties let neither, tau stops at a few times the whole way. Returns tau, with its
- * weights set. */
-static double find_tau(group *self, double n) {
+ * of them meets its bound. Where ties let neither, tau stops at a few times the whole way. With `overshoot`, a batch
+ * that is as good as the best of M is weighted to the best of N^2 / M. Returns tau, with its weights set. */
+static double find_tau(group *self, double n, bool overshoot) {
     set_weights(self, 0);
+    if (overshoot) self->aim *= self->aim / self->mean;
     const double sign = self->mean < self->aim ? 1 : -1;
     double low = 0, high = 4 * n;
     for (int step = 0; step < 40; step++) {
@@ -181,18 +160,19 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
     if (on_base) share = orw_target_base_ess(state);
     const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups && !on_base ? batch->groups : 1;
     const double n = state->settings.weight.best_of;
-    ORW_LOCAL(orw_free) rank *ranks = calloc((size_t)size, sizeof *ranks);
-    if (!ranks) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
+    ORW_LOCAL(orw_free) double *log_f = calloc((size_t)size, sizeof *log_f);
+    if (!log_f) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
     state->target.win_rate = state->target.short_share = batch->tau = 0;
     for (int i = 0; i < size; i++) {
         if (batch->left_out[i]) continue;
-        ranks[i] = rank_of(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i), n);
-        state->target.win_rate += exp(ranks[i].log_f) / orw_batch_present(batch);
+        const double f = win_rate(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i));
+        state->target.win_rate += f / orw_batch_present(batch);
+        log_f[i] = log(f);
     }
     for (int g = 0; g < groups; g++) {
-        group own = {.batch = batch, .ranks = ranks, .first = g, .step = groups, .aim = -1 / n, .least_share = share};
-        batch->tau += find_tau(&own, n) / groups;
-        state->target.short_share += (own.mean < 1.001 * own.aim ? 1.0 : 0.0) / groups;
+        group own = {.batch = batch, .log_f = log_f, .first = g, .step = groups, .aim = -1 / n, .least_share = share};
+        batch->tau += find_tau(&own, n, !on_base) / groups;
+        state->target.short_share += (own.mean < 1.001 * fmin(own.aim, -1 / n) ? 1.0 : 0.0) / groups;
     }
     state->method.normalise = groups > 1 ? ORW_NORMALISE_PROMPT : ORW_NORMALISE_MEAN;
     return ORW_OK;

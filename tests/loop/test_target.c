@@ -74,10 +74,10 @@ static double fails_low(int prompt, double quantile) {
 
 static void test_tau(fixture *self) {
     weighed w = {0};
-    for (const double *from = (const double[]){1, 8, 24, 0}; *from; from++) {
+    for (const double *from = (const double[]){12, N, 24, 0}; *from; from++) {
         const bool made = weigh(self, smooth, 1, *from, 0.01, &w) == ORW_OK;
-        ok(made && fabs(w.tau - (N - *from)) < 0.8, "from the best of %g, tau is about %g: %g", *from, N - *from,
-           w.tau);
+        const double tau = N * N / *from - *from;
+        ok(made && fabs(w.tau - tau) < 1.2, "from the best of %g, tau is about %g: %g", *from, tau, w.tau);
         ok(fabs(w.win_rate - *from / (*from + 1)) < 0.003 && w.short_share == 0, "the win rate is %g", w.win_rate);
     }
     ok(weigh(self, smooth, 1, 1, 0.5, &w) == ORW_OK && fabs(w.share - 0.5) < 1e-4 && w.short_share == 1,
@@ -87,28 +87,24 @@ static void test_tau(fixture *self) {
 
 static void test_rewards(fixture *self) {
     weighed w = {0};
-    ok(weigh(self, smooth, 2, 8, 0.5, &w) == ORW_OK, "two prompts are weighed");
-    for (int p = 0; p < 2; p++) ok(fabs(w.mean_log[p] + 1.0 / N) < 0.005, "each to its own target: %g", w.mean_log[p]);
+    ok(weigh(self, smooth, 2, 12, 0.5, &w) == ORW_OK, "two prompts are weighed");
+    for (int p = 0; p < 2; p++)
+        ok(fabs(w.mean_log[p] + 12.0 / (N * N)) < 0.005, "each to its own target: %g", w.mean_log[p]);
     ok(weigh(self, passes, 1, 1, 0.5, &w) == ORW_OK && w.weight[0] == 0 && w.weight[BATCH / 2] == w.weight[BATCH - 1],
        "samples that tie at the top share all the weight");
     ok(weigh(self, fails_low, 1, 8, 0.5, &w) == ORW_OK && w.weight[0] < 0.01 && w.weight[BATCH - 1] > 1,
        "a failure ranks last, whatever stands for it");
 }
 
-/* The base model's best sample lies just below the quantile 1 - 1 / (2 BATCH). */
-static double share_beyond(const weighed *w, double best_of) {
-    double sum = 0;
-    for (int i = 0; i < BATCH; i++) sum += quantile_of(i, 1, best_of) > quantile_of(BATCH - 1, 1, 1) ? w->weight[i] : 0;
-    return sum / BATCH;
+static double sparse(int prompt, double quantile) {
+    (void)prompt;
+    return quantile > 1 - 0.25 / BATCH;
 }
 
-static void test_beyond(fixture *self) {
+static void test_first_success(fixture *self) {
     weighed w = {0};
-    ok(weigh(self, smooth, 1, 200, 0.1, &w) == ORW_OK && fabs(share_beyond(&w, 200) - N / (N + 400.0)) < 1e-4,
-       "samples that beat all of the base model's get the target's share of the weight: %g", share_beyond(&w, 200));
-    ok(weigh(self, smooth, 1, 2000, 0.5, &w) == ORW_OK && w.share > 0.3 && share_beyond(&w, 2000) < 0.85,
-       "where nearly all do, the few others do not get the rest: %g, at an effective share of %g",
-       share_beyond(&w, 2000), w.share);
+    ok(weigh(self, sparse, 1, 4, 0.3, &w) == ORW_OK && w.weight[BATCH - 1] > 10 * w.weight[0] && w.weight[0] > 0,
+       "the first success of a reward that the base model never met stands out: %g", w.weight[BATCH - 1]);
 }
 
 static double alike(int prompt, double quantile) {
@@ -126,7 +122,7 @@ static void test_many_prompts(fixture *self) {
 static void tests(fixture *self) {
     test_tau(self);
     test_rewards(self);
-    test_beyond(self);
+    test_first_success(self);
     test_many_prompts(self);
 }
 
