@@ -26,6 +26,8 @@ pictures shapes/ sprites:1:300
 fails 'photographs.*fetch ddpm-cifar10' "without the model, photographs are refused" tune photos brightness --out refused
 run test -e refused
 is "$status" 1 "before anything is written"
+fails 'pretrain.start: ./typo' "so is a model to start from that is not there" tune photos brightness --out refused --set pretrain.start=./typo
+is "$(base photos grey --set data.colour=grey) $(grep -c '^warning.*blurs' log)" "none/16 1" "grey ones, which that model cannot draw, get a warning"
 is "$(base shapes simple)" none/16 "sprites need no such model"
 is "$(base photos blurred --set autoencoder.latent=16 --set pretrain.batch=32)" none/16 "nor do photographs with a key of the autoencoder"
 

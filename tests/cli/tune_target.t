@@ -17,6 +17,11 @@ is "$(keys "$target" digits-latent brightness --set run.main.method=raft)" "none
 is "$(keys "$target" digits-latent brightness --best-of 8 --alpha 0.3)" "8 0 0" "an --alpha beside it holds in every round"
 is "$(keys "$target" digits brightness)" "none none 0.03" "a flow in pixels has none"
 is "$(keys "$target weight.base_samples" digits brightness --best-of 8)" "8 none 0 256" "unless it is asked for"
+is "$(keys 'weight.tau weight.target_ess' digits brightness --set weight.tau=2)" "2 0" "a tau that is given is not chosen again"
+is "$(keys weight.base_samples digits-latent brightness --set finetune.batch=64)" 1024 "smaller batches give F as many rounds"
+sizes='finetune.minibatch parallel.shards'
+is "$(keys "$sizes" digits brightness) $(keys "$sizes" digits brightness --set finetune.batch=6)" "32 4 6 2" "minibatch and shards fit a smaller batch"
+is "$(keys "$sizes" digits brightness --set evaluate.count=25)" "32 1" "and an odd number of evaluated samples"
 fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/beams.csv" brightness --best-of 8 --out refused
 
 mkdir broken # the report fails, which saves its time

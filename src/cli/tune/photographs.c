@@ -38,12 +38,13 @@ static bool has_photographs(const char *data) {
     return status == ORW_OK && flat_share(pictures) < 0.3;
 }
 
-static bool is_diffusion_model(const char *name) {
+/* One that is missing counts, so that orw_tune_check_start tells of it. */
+static bool may_be_diffusion_model(const char *name) {
     char path[ORW_OUTPUT];
     ORW_LOCAL(orw_network_destroy) orw_network *network = NULL;
     ORW_LOCAL(orw_free) float *values = NULL;
-    return orw_model_locate(orw_home_expand(name), path) == ORW_OK &&
-           orw_model_load(path, &network, &values, NULL) == ORW_OK && orw_network_is_diffusion(network);
+    if (orw_model_locate(orw_home_expand(name), path) != ORW_OK || !orw_file_exists(path)) return true;
+    return orw_model_load(path, &network, &values, NULL) == ORW_OK && orw_network_is_diffusion(network);
 }
 
 static bool has_value(const orw_dictionary *keys, const char *key, const char *value) {
@@ -66,19 +67,22 @@ static bool has_own_model(const orw_dictionary *given) {
 static bool adapts(const tune_request *request, const orw_dictionary *now, const tune_folder *folder) {
     const char *start = orw_dictionary_get(now, "pretrain.start"), *data = orw_dictionary_get(now, "data.set");
     if (has_own_model(now)) return false;
-    if (start) return is_diffusion_model(start);
+    if (start) return *start && strcmp(start, "none") != 0 && may_be_diffusion_model(start);
     /* The default model draws 32 x 32 pixels in colour. */
-    if (has_value(now, "data.colour", "grey") ||
-        (orw_dictionary_get(now, "data.size") && !has_value(now, "data.size", "32")))
-        return false;
+    const bool fits = !has_value(now, "data.colour", "grey") &&
+                      (!orw_dictionary_get(now, "data.size") || has_value(now, "data.size", "32"));
     const bool begun = orw_tune_is_begun(request, now, folder);
-    if (begun && strstr(folder->kind, ADAPTED)) return true;
+    if (fits && begun && strstr(folder->kind, ADAPTED)) return true;
     if (!has_photographs(data)) return false;
-    if (begun)
+    if (!fits)
+        orw_warn("%s: gets a small autoencoder, which blurs photographs; --set pretrain.start=MODEL adapts a diffusion "
+                 "model of that size and colour to them",
+                 request->source);
+    else if (begun)
         orw_warn("%s: was begun with a small autoencoder, which blurs photographs; another --out adapts a diffusion "
                  "model to them",
                  request->out);
-    return !begun;
+    return fits && !begun;
 }
 
 void orw_tune_choose_for_folder(const tune_request *request, const orw_dictionary *now, const tune_folder *folder,
@@ -89,7 +93,10 @@ void orw_tune_choose_for_folder(const tune_request *request, const orw_dictionar
 
 orw_status orw_tune_check_start(const tune_request *request, const tune_settings *settings) {
     const char *start = orw_dictionary_get(settings->keys, "pretrain.start");
-    if (!strstr(settings->kind, ADAPTED) || orw_model_locate(start, (char[ORW_OUTPUT]){""}) == ORW_OK) return ORW_OK;
+    char path[ORW_OUTPUT];
+    if (!strstr(settings->kind, ADAPTED)) return ORW_OK;
+    if (orw_model_locate(orw_home_expand(start), path) == ORW_OK)
+        return orw_file_exists(path) ? ORW_OK : orw_error(ORW_ERR_INPUT, "pretrain.start: %s: no such model", start);
     return orw_error(ORW_ERR_INPUT,
                      "%s: photographs need a pretrained model, or --set autoencoder.latent=16 for blurred samples; %s",
                      request->source, ORW_FORMAT("%s", orw_error_text()));

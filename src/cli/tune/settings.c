@@ -256,6 +256,25 @@ static orw_status set_keys(const orw_dictionary *given, tune_settings *settings)
     return orw_dictionary_add(settings->keys, given);
 }
 
+/* The defaults' minibatch and shards give way to the sizes that the user has chosen. */
+static orw_status fit_sizes(const orw_dictionary *given, orw_dictionary *keys) {
+    static const char *const divided[] = {"finetune.batch", "finetune.minibatch", "evaluate.count", "pretrain.batch"};
+    int batch = 0, minibatch = 0, shards = 0;
+    ORW_CALL(orw_dictionary_int(given, "finetune.batch", 0, &batch));
+    ORW_CALL(orw_dictionary_int(keys, "finetune.minibatch", 0, &minibatch));
+    const bool replays = orw_dictionary_get(keys, "finetune.replay"); /* an update may then exceed a batch */
+    if (0 < batch && batch < minibatch && !replays && !orw_dictionary_get(given, "finetune.minibatch"))
+        ORW_CALL(orw_dictionary_set(keys, "finetune.minibatch", "%d", batch));
+    ORW_CALL(orw_dictionary_int(keys, "parallel.shards", 0, &shards));
+    if (shards < 1 || orw_dictionary_get(given, "parallel.shards")) return ORW_OK;
+    for (size_t i = 0; i < sizeof divided / sizeof *divided; i++) {
+        int size = 0;
+        ORW_CALL(orw_dictionary_int(keys, divided[i], 0, &size));
+        while (size % shards) shards /= 2;
+    }
+    return orw_dictionary_set(keys, "parallel.shards", "%d", shards);
+}
+
 /* ---------------------------------------------------------------- the budget ------------------------------------ */
 
 /* The loop keeps a table's budget itself. */
@@ -308,8 +327,8 @@ static orw_status read_given(const tune_request *request, orw_dictionary *given)
         ORW_CALL(orw_dictionary_set(given, "finetune.target_distance", "0"));
         ORW_CALL(orw_dictionary_set(given, "run.main.alpha", "%s", request->alpha));
     }
-    ORW_CALL(orw_tune_assign_keys(&request->set, given));
     if (request->best_of >= 0) ORW_CALL(orw_dictionary_set(given, "weight.best_of", "%d", request->best_of));
+    ORW_CALL(orw_tune_assign_keys(&request->set, given));
     if (!request->prompts || orw_model_text_input(request->source) == ORW_READS_ENCODED) return ORW_OK;
     return set_prompts(request->prompts, given);
 }
@@ -333,6 +352,7 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_tune_set_target(request, given, settings));
     ORW_CALL(set_options(request, settings));
     ORW_CALL(set_keys(given, settings));
+    ORW_CALL(fit_sizes(given, settings->keys));
     ORW_CALL(orw_tune_check_start(request, settings));
     if (drops) ORW_CALL(drop_results(settings->keys));
     return settings->table ? set_table_budget(request->calls, settings) : set_image_budget(request, settings);

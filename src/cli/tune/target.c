@@ -55,9 +55,19 @@ static orw_status add_target(orw_dictionary *keys) {
 /* Without a target, the weights still must not depend on the reward's scale. */
 static orw_status lift_target(const orw_dictionary *given, orw_dictionary *keys) {
     ORW_CALL(orw_dictionary_set(keys, "weight.best_of", "0"));
-    if (has_other_weights(given) || orw_dictionary_get(keys, "weight.tau") || is_positive(keys, "weight.target_ess"))
-        return ORW_OK;
+    if (orw_dictionary_get(keys, "weight.tau")) return orw_dictionary_set(keys, "weight.target_ess", "0");
+    if (has_other_weights(given) || is_positive(keys, "weight.target_ess")) return ORW_OK;
     return orw_dictionary_set(keys, "weight.target_ess", "0.5");
+}
+
+/* Smaller batches give F fewer samples, since the whole run might otherwise go by in drawing them. */
+static orw_status keep_base_rounds(const orw_dictionary *given, orw_dictionary *keys) {
+    int usual = 0, batch = 0, samples = 0;
+    ORW_CALL(orw_dictionary_int(keys, "finetune.batch", 0, &usual));
+    ORW_CALL(orw_dictionary_int(given, "finetune.batch", usual, &batch));
+    ORW_CALL(orw_dictionary_int(keys, "weight.base_samples", 0, &samples));
+    if (samples == 0 || batch < 1 || batch >= usual) return ORW_OK;
+    return orw_dictionary_set(keys, "weight.base_samples", "%d", MAX(samples / usual, 1) * batch);
 }
 
 orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
@@ -73,6 +83,9 @@ orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary
     if (wanted && !usual && !orw_dictionary_get(keys, "weight.base_samples")) ORW_CALL(add_target(keys));
     if (!wanted && usual && (orw_dictionary_get(given, "weight.best_of") || has_other_weights(given)))
         ORW_CALL(lift_target(given, keys));
+    if (!wanted && orw_dictionary_get(given, "weight.tau") && orw_dictionary_get(keys, "weight.target_ess"))
+        ORW_CALL(orw_dictionary_set(keys, "weight.target_ess", "0")); /* it would choose tau itself */
+    ORW_CALL(keep_base_rounds(given, keys));
     /* A length that the user has chosen is spent. */
     const bool spends = request->calls || orw_dictionary_get(given, "finetune.rounds");
     if (!spends || !orw_dictionary_get(keys, "finetune.patience")) return ORW_OK;
