@@ -49,6 +49,15 @@ def select(rewards: NDArray[np.float32], wins: float, seed: int) -> tuple[float,
     return size, order[(quantiles ** (1 / size) * len(order)).astype(int)]
 
 
+def variance_of(pixels: NDArray[np.uint8]) -> float:
+    return float(pixels.var(axis=0, dtype=np.float32).mean())
+
+
+def distances(files: list[Path]) -> list[float]:
+    table = orw("alike", *(f"npy:{file}" for file in files), "--dataset", "mnist:test", "--judge", "mnist-classifier_b")
+    return [float(line.split("\t")[2]) for line in table.splitlines()[1:]]
+
+
 def measure(out: Path, pool: NDArray[np.uint8], reward: str, seed: int, options: list[str]) -> list[float]:
     run = out / f"{reward}-{seed}"
     summary = orw("tune", BASE, f"{HERE / 'digit_rewards.py'}:{reward}", "--seed", seed, "--jobs", 1, "--out", run, *options)
@@ -58,9 +67,8 @@ def measure(out: Path, pool: NDArray[np.uint8], reward: str, seed: int, options:
     wins = float(win_rates(np.sort(base), score(reward, tuned)).mean())
     size, chosen = select(base, wins, seed)
     np.save(files[1], pool[chosen])
-    variance, selected, whole = (float(x.var(axis=0, dtype=np.float32).mean()) for x in (tuned, pool[chosen], pool))
-    table = orw("alike", *(f"npy:{file}" for file in files), "--dataset", "mnist:test", "--judge", "mnist-classifier_b")
-    distance, nearest = (float(line.split("\t")[2]) for line in table.splitlines()[1:])
+    variance, selected, whole = map(variance_of, (tuned, pool[chosen], pool))
+    distance, nearest = distances(files)
     calls = int(re.findall(r"reward calls +at most (\d+)", summary)[0])
     return [calls, wins, size, variance / whole, variance / selected, distance, distance / nearest]
 

@@ -1,15 +1,15 @@
 #!/usr/bin/env python3
-"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes 13 to 18 core-minutes on Zen 5.
+"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes 20 to 30 core-minutes on a Zen 3.
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
 CASE-control is the run that `--control` adds, whose weights go to random samples. CASE-long continues a copy to four times the calls.
-CASE-regularised is a new run of that length with `--alpha 0.3`, which docs/tune.md advises for a text.
 It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` needs diffusers too.
 OUT keeps the samples as CASE-SEED-COUNT.npy, for `orw grid` and `orw distance`.
 
   minutes          CPU time of `orw tune`, on the machine of that line
   wins             the chance that a tuned sample has a higher reward than a base sample; a text's reward is here SigLIP's cosine
   variance         of the pixels, over the base model's
+  blank            the share of nearly blank samples, as the metric of that name counts them
   sure .. share    as `orw judge` prints them; with a text, class_variety and share are of its subject
   gain             of the mean reward
   pipeline_gain    the same between the exported pipeline and the base model, both sampled in diffusers"""
@@ -32,9 +32,9 @@ ORW, BASE = ROOT / os.environ.get("BUILD", "build") / "bin/orw", "ddpm-cifar10"
 REWARDS = {"jpeg_size": "jpeg_size"}
 REWARDS |= {name: f"python:{HERE / 'picture_rewards.py'}:{name}" for name in ("blue", "green", "layout", "centre", "contrast")}
 SUBJECTS = {name: f"a photo of a {name}" for name in ("horse", "dog", "ship", "truck", "cat", "deer")} | {"airplane": "a photo of an airplane"}
-VARIANTS = ["", "-control", "-long", "-regularised"]
+VARIANTS = ["", "-control", "-long"]
 JUDGED = ["sure", "variety", "class_variety", "share"]
-COLUMNS = ["minutes", "wins", "variance", *(f"{name}{when}" for name in JUDGED for when in ("_before", "")), "gain", "pipeline_gain"]
+COLUMNS = ["minutes", "wins", "variance", "blank", *(f"{name}{when}" for name in JUDGED for when in ("_before", "")), "gain", "pipeline_gain"]
 NOISE = 90006
 
 
@@ -97,10 +97,10 @@ def tuned_policy(out: Path, case: str, variant: str, seed: int) -> tuple[Path, f
         tune(run, case, seed, "--control")
         return next(run.glob("tune/runs/orw-tau0-*/policy.h5")), np.nan
     if variant:
-        if variant == "long" and not longer.exists():
+        if not longer.exists():
             Path(shutil.copytree(run, f"{longer}.part", dirs_exist_ok=True)).rename(longer)
         calls = re.findall(r"reward calls +at most (\d+)", (run / "tune/summary.txt").read_text())[0]
-        tune(longer, case, seed, "--calls", 4 * int(calls), *(["--alpha", 0.3] if variant == "regularised" else []))
+        tune(longer, case, seed, "--calls", 4 * int(calls))
         return longer / "policy.h5", np.nan
     return run / "policy.h5", (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
 
@@ -111,6 +111,7 @@ def measure(out: Path, name: str, seed: int, count: int) -> dict[str, float]:
     found = {"minutes": minutes}
     files = [draw(BASE, out / f"base-{count}.npy", count), draw(policy, out / f"{name}-{seed}-{count}.npy", count)]
     found["variance"] = np.load(files[1]).var(axis=0).mean() / np.load(files[0]).var(axis=0).mean()
+    found["blank"] = np.mean((np.load(files[1]) / 127.5).var(axis=(1, 2)).mean(axis=1) < 0.1**2)
     found |= {key + when: value for when, path in zip(("_before", ""), files) for key, value in judged(path, case).items()}
     before, after = (np.array(scores(path, case)) for path in files)
     found |= {"wins": (1 + np.sign(after[:, None] - before).mean()) / 2, "gain": after.mean() - before.mean()}
