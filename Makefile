@@ -137,6 +137,8 @@ $(patsubst %,$(BUILD)/obj/src/%.o,fit/optimiser data/dataset metric/metric): pri
 $(foreach prefix,src/base/config src/store/ src/scenes/train/ src/program/ src/cli/ experiments/text_image/ tests/,$(BUILD)/obj/$(prefix)%.o): private OPTIMISE := -O1
 $(BUILD)/obj/src/cli/bench/%.o: private OPTIMISE := -O2
 
+# GCC leaves some chains of multiplications and additions unfused, and a sample's bits would then depend on the size of its batch.
+KERNEL_OPTIMISE += $(if $(findstring clang,$(shell $(CC) --version 2>/dev/null)),,--param=avoid-fma-max-bits=0)
 define isa_rule
 $(BUILD)/obj/src/tensor/kernels_$(1).o: $(KERNELS) $(BUILD)/flags
 	@mkdir -p $$(@D)
