@@ -5,6 +5,7 @@
 #include <openssl/evp.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
 #include <xxhash.h>
 
 uint64_t orw_digest(const void *bytes, size_t count, uint64_t seed) {
@@ -40,7 +41,7 @@ static orw_status digest_stream(FILE *file, const char *path, EVP_MD_CTX *contex
     return ORW_OK;
 }
 
-orw_status orw_sha256_file(const char *path, char text[ORW_SHA256_TEXT]) {
+static orw_status digest_file(const char *path, char text[ORW_SHA256_TEXT]) {
     FILE *file = fopen(path, "rb");
     if (!file) return orw_error(ORW_ERR_INPUT, "%s: cannot open: %s", path, strerror(errno));
     EVP_MD_CTX *context = EVP_MD_CTX_new();
@@ -49,4 +50,27 @@ orw_status orw_sha256_file(const char *path, char text[ORW_SHA256_TEXT]) {
     EVP_MD_CTX_free(context);
     fclose(file);
     return status;
+}
+
+/* A process asks for a file several times, and weights take long to read. A small file can change within a tick of the
+ * clock, so it is always read. */
+orw_status orw_sha256_file(const char *path, char text[ORW_SHA256_TEXT]) {
+    enum { LARGE = 16 << 20, REMEMBERED = 96 };
+    static struct remembered {
+        uint64_t state;
+        char text[ORW_SHA256_TEXT];
+    } large[REMEMBERED];
+    struct stat about;
+    if (stat(path, &about) != 0 || about.st_size < LARGE) return digest_file(path, text);
+    const int64_t facts[] = {(int64_t)about.st_dev, (int64_t)about.st_ino, about.st_size, about.st_ctim.tv_sec,
+                             about.st_ctim.tv_nsec};
+    const uint64_t state = orw_digest(facts, sizeof facts, 0);
+    struct remembered *known = &large[state % REMEMBERED];
+    if (known->state != state) {
+        known->state = 0;
+        ORW_CALL(digest_file(path, known->text));
+        known->state = state;
+    }
+    memcpy(text, known->text, ORW_SHA256_TEXT);
+    return ORW_OK;
 }

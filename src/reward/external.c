@@ -17,28 +17,11 @@ bool orw_listed_file(const orw_config *config, int i, char path[ORW_PATH]) {
     return i < orw_config_words(config, "reward.files", i, path, ORW_PATH);
 }
 
-/* A process asks for a file several times, and weights take long to read. */
 orw_status orw_reward_digest_file(const char *path, char digest[ORW_SHA256_TEXT]) {
-    enum { LARGE = 16 << 20 };
-    static struct remembered {
-        uint64_t state;
-        char digest[ORW_SHA256_TEXT];
-    } large[MOST_FILES];
     struct stat about;
     if (stat(path, &about) != 0) return orw_error(ORW_ERR_INPUT, "%s: %s, expected a file", path, strerror(errno));
     if (!S_ISREG(about.st_mode)) return orw_error(ORW_ERR_INPUT, "%s: is no regular file, expected one", path);
-    if (about.st_size < LARGE) return orw_sha256_file(path, digest);
-    const int64_t facts[] = {(int64_t)about.st_dev, (int64_t)about.st_ino, about.st_size, about.st_ctim.tv_sec,
-                             about.st_ctim.tv_nsec};
-    const uint64_t state = orw_digest(facts, sizeof facts, 0);
-    struct remembered *known = &large[state % MOST_FILES];
-    if (known->state != state) {
-        known->state = 0;
-        ORW_CALL(orw_sha256_file(path, known->digest));
-        known->state = state;
-    }
-    memcpy(digest, known->digest, ORW_SHA256_TEXT);
-    return ORW_OK;
+    return orw_sha256_file(path, digest);
 }
 
 static orw_status add_digest(const char *path, char all[MOST_FILES][ORW_SHA256_TEXT], int *count) {

@@ -3,7 +3,6 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
 #include "base/local.h"
 #include "data/data.h"
@@ -11,19 +10,6 @@
 
 /* What is kept of the metadata goes into text attributes, whose names and values have limits. */
 enum { KEY_MOST = 128, VALUE_MOST = 60000, NOTES_MOST = 1000 };
-
-/* A program asks for its base model's provenance several times. A small file can change within a tick of the clock. */
-static orw_status sum_of(const char *path, char sum[ORW_SHA256_TEXT]) {
-    static char last_file[ORW_FORMATTED], last_sum[ORW_SHA256_TEXT];
-    struct stat about;
-    if (stat(path, &about) != 0 || about.st_size < 1 << 26) return orw_sha256_file(path, sum);
-    const char *file = ORW_FORMAT("%ju %ju %jd %jd.%ld", (uintmax_t)about.st_dev, (uintmax_t)about.st_ino,
-                                  (intmax_t)about.st_size, (intmax_t)about.st_ctim.tv_sec, about.st_ctim.tv_nsec);
-    if (strcmp(file, last_file) != 0) ORW_CALL(orw_sha256_file(path, last_sum));
-    strcpy(last_file, file);
-    strcpy(sum, last_sum);
-    return ORW_OK;
-}
 
 /* Of an index every file counts. */
 static orw_status describe_files(const orw_safetensors *file, orw_dictionary *about) {
@@ -50,7 +36,7 @@ orw_status orw_safetensors_provenance(const orw_safetensors *file, orw_dictionar
     const char *path = file->path;
     const orw_dictionary *metadata = orw_safetensors_metadata(file);
     char sum[ORW_SHA256_TEXT];
-    ORW_CALL(sum_of(path, sum));
+    ORW_CALL(orw_sha256_file(path, sum));
     ORW_CALL(orw_dictionary_set(about, "import.file", "%s", path));
     ORW_CALL(orw_dictionary_set(about, "import.sha256", "%s", sum));
     ORW_CALL(describe_files(file, about));
