@@ -174,7 +174,8 @@ static void test_reference(fixture *self, const double *calm) {
     bool good = run(self, variants, "base", row) == ORW_STOPPED && fixture_set(self, "evaluate.seed=5") &&
                 run(self, variants, "base", row) == ORW_STOPPED && fixture_set(self, "evaluate.seed=90001");
     scored = 0;
-    good = run_to_end(self, variants, "base", row) > 3 && good && memcmp(row, calm, sizeof row) == 0;
+    /* It stops after drawing and after scoring. Its distance to itself takes no pass. */
+    good = run_to_end(self, variants, "base", row) == 3 && good && memcmp(row, calm, sizeof row) == 0;
     ok(sum_of_ranks(self, scored) == EVALUATED && good && !exists(self, "base", "partial"),
        "the reference's evaluation goes on, but not from samples of other settings");
 }

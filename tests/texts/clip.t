@@ -6,7 +6,7 @@ orw=$BUILD/bin/orw
 cp -R "$ORW_ROOT/tests/texts/fixtures/." .
 dog="reward.text=a photo of a dog."
 images=npy:images.npy
-score() { "$orw" score --reward clip --dataset "$images" --set clip.model="$model" "$@"; }
+score() { "$orw" score --reward clip --dataset "$images" --set clip.model="$model" --set model.precision=f32 "$@"; }
 agrees() { # agrees NAME TOLERANCE: the scores in tap.out with the file `expected`
     sed 1d tap.out | cut -f 2 | paste - expected |
         awk -v most="$2" 'NF != 2 || $1 ~ /nan/ || ($1 - $2)^2 > most^2 { bad = 1 } END { exit bad || NR < 3 }'

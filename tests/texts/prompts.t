@@ -69,8 +69,8 @@ measured() { # measured RANKS PROMPTS: the base model draws the same under any
         --set "dino.model=$judge" --set dino.probe=probe.json > /dev/null && "$orw" export "ranks$1/finetune/runs/base/run.h5" evaluation
 }
 measured 1 'a dog | a Car' > one.tsv
-"$orw" judge folder:of0 --judge "$judge" --probe probe.json --class dog > dogs.tsv 2> /dev/null
-"$orw" judge folder:of1 --judge "$judge" --probe probe.json --class automobile > cars.tsv 2> /dev/null
+"$orw" judge folder:of0 --judge "$judge" --probe probe.json --class dog --precision f32 > dogs.tsv 2> /dev/null
+"$orw" judge folder:of1 --judge "$judge" --probe probe.json --class automobile --precision f32 > cars.tsv 2> /dev/null
 agrees() { # agrees COLUMN COLUMN-OF-JUDGE EXPRESSION
     ours=$(value "$1" < one.tsv)
     awk -v a="$(value "$2" < dogs.tsv)" -v b="$(value "$2" < cars.tsv)" -v ours="$ours" "BEGIN { x = $3; exit !(a != b && x > 0 && (ours / x - 1) ^ 2 < 1e-8) }"
