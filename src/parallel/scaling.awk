@@ -84,6 +84,49 @@ function network(title) {
     table(title ", pre-training: one update of an image per rank", 1)
 }
 
+# Of so many pieces of equal length, the share that the busiest of n ranks has.
+function busiest(pieces, n) { return int((pieces + n - 1) / n) / pieces }
+
+# Four ranks learn. Four more compute v_old and v_ref meanwhile, but for a round's first update. The optimiser's step
+# counts among the passes, although all ranks share it.
+function tune_updates(n, ahead, own) {
+    ahead = n >= 8 ? fixed * (1 - rounds / updates) : 0
+    own = gradient - ahead
+    return (own > ahead ? own : ahead) * busiest(4, n) + (n > 1) * updates * reduce_scatter(n, n)
+}
+
+# Seconds of a whole `orw tune` on n cores of one node.
+function tune_seconds(n) {
+    slabs = int((P + 4194303) / 4194304)
+    return drawing * busiest(batch_pieces, n) + tune_updates(n) + evaluations * busiest(evaluation_pieces, n) + outputs / n + serial
+}
+
+function tune_row(title, n) {
+    printf "| %s | %d | %d | %d | %d | %d |", title, drawing, gradient, evaluations, outputs, serial
+    for (n = 2; n <= 8; n *= 2) printf " %.1f |", tune_seconds(1) / tune_seconds(n)
+    print ""
+}
+
+# Seconds on one core of a Zen 3, with the settings of examples/tune-*.conf:
+#   drawing, gradient   the columns sample + score and gradient of the run's table `timing`
+#   fixed               the part of gradient for v_old and v_ref, from how it grows once they are two networks; with a
+#                       text there is only v_old, which is taken to cost half a training pass, as it does without one
+#   evaluations         of the base model and of the policy, from the times of the log's lines
+#   outputs, serial     the rest, with the export and the judge: what a second core halves, and what it does not
+function tune_table() {
+    print "\n| `orw tune` | drawing and scoring | updates | evaluations | export and judge | serial | 2 cores | 4 cores | 8 cores |"
+    print "|---|---|---|---|---|---|---|---|---|"
+    cifar(); rounds = 8; updates = 192; batch_pieces = 8; evaluation_pieces = 12
+    drawing = 188; gradient = 564; fixed = 246; evaluations = 166; outputs = 56; serial = 18
+    tune_row("`ddpm-cifar10`")
+    rounds = 6; updates = 60; batch_pieces = 16; evaluation_pieces = 8
+    drawing = 377; gradient = 368; fixed = 123; evaluations = 114; outputs = 42; serial = 16
+    tune_row("the same with `--text`")
+    mnist(); rounds = 8; updates = 256; batch_pieces = 16; evaluation_pieces = 8
+    drawing = 36; gradient = 69; fixed = 33; evaluations = 5; outputs = 0; serial = 6
+    tune_row("`digits`, a flow in pixels")
+}
+
 BEGIN {
     steps = input(steps, 99)                          # solver steps per sample, Euler
     per_node = input(per_node, 32)                    # ranks on a node, a power of two
@@ -95,4 +138,5 @@ BEGIN {
     disk_rate = input(disk_rate, 106e6)               # bytes/s of one file, synced
     cifar(); network("CIFAR-10 U-Net, 35,746,307 parameters")
     mnist(); network("MNIST U-Net, 1,075,361 parameters")
+    tune_table()
 }

@@ -55,7 +55,6 @@ static orw_status add_target(orw_dictionary *keys) {
 /* Without a target, the weights still must not depend on the reward's scale. */
 static orw_status lift_target(const orw_dictionary *given, orw_dictionary *keys) {
     ORW_CALL(orw_dictionary_set(keys, "weight.best_of", "0"));
-    if (orw_dictionary_get(keys, "weight.tau")) return orw_dictionary_set(keys, "weight.target_ess", "0");
     if (has_other_weights(given) || is_positive(keys, "weight.target_ess")) return ORW_OK;
     return orw_dictionary_set(keys, "weight.target_ess", "0.5");
 }
