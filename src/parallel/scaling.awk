@@ -109,18 +109,18 @@ function tune_row(title, n) {
 
 # Seconds on one core of a Zen 3, with the settings of examples/tune-*.conf:
 #   drawing, gradient   the columns sample + score and gradient of the run's table `timing`
-#   fixed               the part of gradient for v_old and v_ref, from how it grows once they are two networks; with a
-#                       text there is only v_old, which is taken to cost half a training pass, as it does without one
+#   fixed               the part of gradient for v_old and v_ref, from how it grows once they are two networks
 #   evaluations         of the base model and of the policy, from the times of the log's lines
 #   outputs, serial     the rest, with the export and the judge: what a second core halves, and what it does not
+# The text's run shared the machine with another. Its serial part, and its cost of v_old per sample, are the first row's.
 function tune_table() {
     print "\n| `orw tune` | drawing and scoring | updates | evaluations | export and judge | serial | 2 cores | 4 cores | 8 cores |"
     print "|---|---|---|---|---|---|---|---|---|"
     cifar(); rounds = 8; updates = 192; batch_pieces = 8; evaluation_pieces = 12
     drawing = 188; gradient = 564; fixed = 246; evaluations = 166; outputs = 56; serial = 18
     tune_row("`ddpm-cifar10`")
-    rounds = 6; updates = 60; batch_pieces = 16; evaluation_pieces = 8
-    drawing = 377; gradient = 368; fixed = 123; evaluations = 114; outputs = 42; serial = 16
+    rounds = 6; updates = 114; batch_pieces = 16; evaluation_pieces = 8
+    drawing = 353; gradient = 568; fixed = 125; evaluations = 116; outputs = 23; serial = 18
     tune_row("the same with `--text`")
     mnist(); rounds = 8; updates = 256; batch_pieces = 16; evaluation_pieces = 8
     drawing = 36; gradient = 69; fixed = 33; evaluations = 5; outputs = 0; serial = 6
