@@ -11,7 +11,7 @@ like "$(cat "$page")" "to $(printf '%s\n' "$printed" | sed -n 12p | cut -d '|' -
 like "$(cat "$page")" "to $(awk -v shared=0 -f "$model" /dev/null | grep '^| [0-9]' | sed -n 12p | cut -d '|' -f 10 | tr -d ' ') without shared" \
     "also where the all-gather reaches every rank"
 is "$(printf '%s\n' "$printed" | grep -c '| 1024 | 1024 |')" 4 "up to 1,024 ranks"
-is "$(grep -A 4 '^| `orw tune` | drawing' "$page")" "$(printf '%s\n' "$out" | tail -n 5)" "and its table for orw tune"
+is "$(grep -A 4 '| drawing and scoring |' "$page")" "$(printf '%s\n' "$out" | tail -n 5)" "and its table for orw tune"
 # Nothing but the passes: they are shared out completely.
 is "$(awk -v network_rate=1e30 -v memory_rate=1e30 -v memory_latency=0 -v network_latency=0 -v disk_rate=1e30 -v steps=100000 -f "$model" /dev/null |
     grep '^| [0-9]' | sed -n '1,4p;17,20p' | cut -d '|' -f 10 | sort -u)" " 100 % " "without communication, efficiency is 1"
