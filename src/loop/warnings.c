@@ -207,7 +207,7 @@ void orw_warn_of_spread(orw_finetune_state *state) {
     if (!orw_have_shrunk(spread, spread0) || reward <= reward0) return;
     orw_warn(
         "round %lld: the reward rose from %.3f to %.3f while the samples' variance fell from %.3f to %.3f: look at "
-        "the samples for mode collapse; a larger alpha or more solver.steps may be needed",
+        "the samples for mode collapse; --best-of (weight.best_of), a larger alpha or more solver.steps may be needed",
         (long long)state->round, reward0, reward, spread0, spread);
     state->warned.shrunk = true;
 }
