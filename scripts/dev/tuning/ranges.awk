@@ -4,7 +4,7 @@ BEGIN {
     if (table == "rewards")
         rows = "jpeg_size-control=random|green=green|centre=a bright centre|contrast=contrast|jpeg_size=small files|centre-long=a bright centre, four times the calls|jpeg_size-long=small files, four times the calls"
     else
-        rows = "cat=a photo of a cat|deer=a photo of a deer|airplane=a photo of an airplane|cat-long=the cat, four times the calls|cat-regularised=the cat, four times the calls with `--alpha 0.3`|cat-control=the cat's control, a random reward"
+        rows = "cat=a photo of a cat|deer=a photo of a deer|airplane=a photo of an airplane|cat-long=the cat, four times the calls|cat-control=the cat's control, a random reward"
 }
 
 function value(column) { return $at[column] }
@@ -34,8 +34,8 @@ value("count") == 256 {
 
 END {
     if (table == "rewards") {
-        print "| reward | seeds | win rate | classified with p ≥ 0.9 | diversity of DINOv2's features | pixel variance, relative | gain kept in diffusers |\n|---|---|---|---|---|---|---|"
-        printf "| base model | | | %s | %s | 1 | |\n", percent("green", "sure_before"), number("green", "variety_before")
+        print "| reward | seeds | win rate | classified with p ≥ 0.9 | diversity of DINOv2's features | pixel variance, relative | nearly blank | gain kept in diffusers |\n|---|---|---|---|---|---|---|---|"
+        printf "| base model | | | %s | %s | 1 | | |\n", percent("green", "sure_before"), number("green", "variety_before")
     } else
         print "| text | seeds | share of the subject in the base model | after tuning | diversity within the subject, relative | gain kept in diffusers |\n|---|---|---|---|---|---|"
     count = split(rows, row, "|")
@@ -44,7 +44,7 @@ END {
         name = part[1]
         if (!(name in seeds)) continue
         if (table == "rewards")
-            cells = (name ~ /-control/ ? "" : percent(name, "wins")) " | " percent(name, "sure") " | " number(name, "variety") " | " number(name, "variance")
+            cells = (name ~ /-control/ ? "" : percent(name, "wins")) " | " percent(name, "sure") " | " number(name, "variety") " | " number(name, "variance") " | " percent(name, "blank")
         else
             cells = percent(name, "share_before") " | " percent(name, "share") " | " number(name, "within")
         print "| " part[2] " | " seeds[name] " | " cells " | " number(name, "kept") " |"
