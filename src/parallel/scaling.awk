@@ -112,7 +112,8 @@ function tune_row(title, n) {
 #   fixed               the part of gradient for v_old and v_ref, from how it grows once they are two networks
 #   evaluations         of the base model and of the policy, from the times of the log's lines
 #   outputs, serial     the rest, with the export and the judge: what a second core halves, and what it does not
-# The text's run shared the machine with another. Its serial part, and its cost of v_old per sample, are the first row's.
+# The text's run shared the machine with another. Its serial part, and its cost of v_old per sample, are the first row's,
+# and the base model's evaluation is taken to last as long as the policy's.
 function tune_table() {
     print "\n| `orw tune` | drawing and scoring | updates | evaluations | export and judge | serial | 2 cores | 4 cores | 8 cores |"
     print "|---|---|---|---|---|---|---|---|---|"
