@@ -29,8 +29,9 @@ static const char usage[] =
     "broken\n"
     "  lambda    of that tilt\n"
     "  images    effective number of images left by it: below some hundred, tilted says little\n"
+    "  kernel    squared maximum mean discrepancy to the data set, over its variety. Other real images have about 0\n"
     "\n"
-    "Compare files of as many samples only. Squared distances do not add up.\n"
+    "Compare Frechet distances of as many samples only. Squared distances do not add up.\n"
     "\n"
     "  --reward REWARD    one that orw info lists, or a sum; images and samples are scored by it now, without "
     "captions\n"
@@ -201,8 +202,9 @@ static orw_status compare(real_images *real, const char *path, const orw_dataset
     if (status == ORW_OK) status = orw_frechet_squared(drawn, real->all, &to_all);
     if (status == ORW_OK && tilted) status = orw_frechet_squared(drawn, tilted, &to_tilted);
     if (status == ORW_OK)
-        printf("%s\t%d\t%.9g\t%.9g\t%.9g\t%.9g\t%d\n", path, samples->count, mean, to_all, to_tilted, lambda,
-               tilted ? tilted->count : 0);
+        printf("%s\t%d\t%.9g\t%.9g\t%.9g\t%.9g\t%d\t%.9g\n", path, samples->count, mean, to_all, to_tilted, lambda,
+               tilted ? tilted->count : 0,
+               orw_kernel_distance(features, samples->count, real->features, real->count, (size_t)real->width));
     free(features);
     orw_gaussian_destroy(&drawn);
     orw_gaussian_destroy(&tilted);
@@ -232,7 +234,7 @@ static orw_status measure_all(const request *asked, const orw_cli_operands *file
         ORW_CALL(status);
     }
     ORW_CALL(look_at_images(scorer, asked->most, real));
-    printf("# samples\tcount\treward\tfrechet\ttilted\tlambda\timages\n");
+    printf("# samples\tcount\treward\tfrechet\ttilted\tlambda\timages\tkernel\n");
     for (int i = 0; i < files->count; i++) ORW_CALL(measure(scorer, real, files->words[i], asked->most));
     return ORW_OK;
 }

@@ -119,22 +119,44 @@ double orw_pairwise_distance(const float *x, int count, size_t D) {
     return count > 1 ? total / (0.5 * count * (count - 1.0)) : 0;
 }
 
-/* Of unit vectors u the sum of all products is |sum u|^2, the product of each with itself included. */
-double orw_pairwise_cosine(const float *x, int count, size_t stride, size_t D) {
-    double total = 0;
+enum { COORDINATES = 512 }; /* that are summed at a time */
+
+/* Sums the coordinates from `first` on of the rows' unit vectors. Returns the number of rows that have a length. */
+static int sum_units(const float *x, int count, size_t stride, size_t D, size_t first, double sum[COORDINATES]) {
     int units = 0;
-    for (size_t k = 0; k < D; k++) {
-        double sum = 0;
-        for (int i = 0; i < count; i++) {
-            const float *row = x + (size_t)i * stride;
-            double length = 0;
-            for (size_t j = 0; j < D; j++) length += (double)row[j] * (double)row[j];
-            if (k == 0 && length > 0) units++;
-            if (length > 0) sum += (double)row[k] / sqrt(length);
-        }
-        total += sum * sum;
+    for (const float *row = x; row < x + (size_t)count * stride; row += stride) {
+        double length = 0;
+        for (size_t k = 0; k < D; k++) length += (double)row[k] * (double)row[k];
+        if (!(length > 0)) continue;
+        units++;
+        for (size_t k = first; k < D && k < first + COORDINATES; k++) sum[k - first] += (double)row[k] / sqrt(length);
     }
+    return units;
+}
+
+/* The sum of the cosines of all pairs is the product of the sums of the unit vectors. *units is that of x. */
+static double sum_cosines(const float *x, int count, const float *y, int others, size_t stride, size_t D, int *units) {
+    double total = 0;
+    for (size_t first = 0; first < D; first += COORDINATES) {
+        double of_x[COORDINATES] = {0}, of_y[COORDINATES] = {0};
+        *units = sum_units(x, count, stride, D, first, of_x);
+        sum_units(y, others, stride, D, first, of_y);
+        for (int k = 0; k < COORDINATES; k++) total += of_x[k] * of_y[k];
+    }
+    return total;
+}
+
+double orw_pairwise_cosine(const float *x, int count, size_t stride, size_t D) {
+    int units = 0;
+    const double total = sum_cosines(x, count, x, count, stride, D, &units);
     return count > 1 ? 1 - (total - units) / ((double)count * (count - 1)) : 0;
+}
+
+double orw_kernel_distance(const float *x, int count, const float *real, int images, size_t D) {
+    int units = 0;
+    const double across = 1 - sum_cosines(x, count, real, images, D, D, &units) / count / images;
+    const double variety = orw_pairwise_cosine(real, images, D, D);
+    return (2 * across - orw_pairwise_cosine(x, count, D, D) - variety) / variety;
 }
 
 static double variance_over_pixels(const float *x, size_t pixels, size_t channels) {

@@ -15,7 +15,7 @@ value() { awk -F '\t' -v name="$1" '/^#/ { sub(/^# */, ""); for (i = 1; i <= NF;
 run "$orw" distance $base/samples/final.h5 $base/samples/final.h5 --reward jpeg_size --dataset $digits --judge "$judge"
 is "$status" 0 "they are measured: $err"
 cp tap.out found.tsv
-is "$(head -n 1 found.tsv | tr '\t' ' ')" "# samples count reward frechet tilted lambda images" "named columns"
+is "$(head -n 1 found.tsv | tr '\t' ' ')" "# samples count reward frechet tilted lambda images kernel" "named columns"
 is "$(awk -F '\t' '!/^#/ { print $1, $2 }' found.tsv | sort | uniq -c | awk '{ print $1, $2, $3 }')" "2 $base/samples/final.h5 64" "a line per file"
 is "$(value reward found.tsv | cut -c 1-7) $(value frechet found.tsv | cut -c 1-7)" \
     "$(value reward_mean evaluation.tsv | cut -c 1-7) $(value frechet evaluation.tsv | cut -c 1-7)" "reward and distance are those of the run's own evaluation"
@@ -45,6 +45,8 @@ is "$status" 0 "images drawn by a tilt: $err"
 awk -F '\t' '!/^#/ && !($5 < $4 / 4 && $6 > 7 && $6 < 9 && $7 > 100) { bad = 1 } END { exit bad }' tap.out
 report $? "are near the data tilted so, by 8, and far from all of it: $(tail -n 1 tap.out | tr '\t' ' ')"
 is "$err" "" "without a warning"
+run "$orw" distance sprites:2:200 bright.h5 --dataset sprites:1:200 --judge "$witness"
+is "$(awk -F '\t' '!/^#/ { print ($8 ^ 2 < 0.01 ^ 2) }' tap.out | xargs)" "1 0" "only other real images have no kernel distance: $(cut -f 8 tap.out | xargs)"
 run "$orw" distance bright.h5 --reward brightness --dataset sprites:1:200 --set sprites.background=smooth --judge "$ORW_ROOT/data/models/cifar10-classifier_b.h5"
 like "$err" "judge: .*cifar10-classifier_b.h5 learnt from cifar10-subset-train.* sprites:1:200" \
     "a judge that learnt from others is warned of"

@@ -53,8 +53,7 @@ if [ -d "$fetched/dinov2-small" ] && [ -d "$fetched/siglip-base" ]; then
     ln -s "$fetched/dinov2-small" "$fetched/siglip-base" tree/data/models
     # shellcheck disable=SC2086
     run tune shapes brightness --out o $small
-    distances=$(tr '\n' ' ' < tap.out | sed -n 's/.*your pictures.* is \([0-9]*\) before.* 48 others of your own pictures have \([0-9]*\).*/\1 \2/p')
-    is "$(echo "$distances" | awk '{ print ($1 > $2 && $2 > 0) }')" 1 "the summary shows that noise is further from the pictures than other real ones: $distances"
+    like "$out" 'above 0.15, the base model draws your pictures poorly' "the summary says that noise is not like the pictures"
     tune photos --text "a photo of a bird" --prepare --out text > log 2>&1
     is "$(value text pretrain.start) $(value text clip.score)" "ddpm-cifar10 contrast" "a text gets its own defaults"
 else

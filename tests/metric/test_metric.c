@@ -96,6 +96,16 @@ static void test_pairwise_cosine(void) {
     ok(near(orw_pairwise_cosine(x, 1, 3, 2), 0), "one row has none");
 }
 
+/* Rows along two axes, of which the second lies beyond the coordinates that are summed at once. */
+static void test_kernel_distance(void) {
+    enum { D = 700 };
+    static const float x[3][D] = {{[0] = 2}, {[0] = 7}, {[0] = 1}};
+    static const float real[4][D] = {{[0] = 3}, {[D - 1] = 1}, {[D - 1] = 5}, {[D - 1] = 2}};
+    const double within_x = 1, within_real = 3 / 6.0, across = 1 / 4.0; /* mean cosines */
+    ok(near(orw_kernel_distance(*x, 3, *real, 4, D), (within_x + within_real - 2 * across) / (1 - within_real)),
+       "the kernel distance leaves out each row's product with itself");
+}
+
 static void test_blank(void) {
     /* Three images of two pixels and three channels: red; grey with a step of +-0.05; a step in one channel. */
     const float x[] = {1,      -1,     -1,     1,    -1,   -1,   0.05f, 0.05f, 0.05f,
@@ -163,6 +173,7 @@ int main(void) {
     test_pairwise_variance();
     test_pairwise_distance();
     test_pairwise_cosine();
+    test_kernel_distance();
     test_blank();
     test_census();
     test_close();

@@ -39,14 +39,14 @@ static const own_judge *find_own_judge(const char *model, const orw_samples *sam
     return NULL;
 }
 
-/* Of a command's table, which has a header, and a row for the base model, one for the policy, and perhaps more. */
-static bool read_column(const char *table, const char *name, int rows, double *values) {
-    const char *found = strstr(table, ORW_FORMAT("\t%s\t", name)), *header_end = strchr(table, '\n');
+/* Of a command's table, which has a header, a row for the base model and one for the policy. */
+static bool read_column(const char *table, const char *name, double values[2]) {
+    const char *found = strstr(table, ORW_FORMAT("\t%s", name)), *header_end = strchr(table, '\n');
     if (!found || !header_end || found > header_end) return false;
     int column = 0;
     for (const char *at = table; at <= found; at++) column += *at == '\t';
     const char *at = header_end;
-    for (int row = 0; row < rows; row++) {
+    for (int row = 0; row < 2; row++) {
         for (int c = 0; at && c < column; c++) at = strchr(at + 1, '\t');
         if (!at) return false;
         values[row] = strtod(at + 1, NULL);
@@ -69,16 +69,15 @@ typedef struct judging {
 
 static void tell_distance(const judging *self, const char *column, const char *to, char text[ORW_FORMATTED]) {
     double distance[2];
-    if (!read_column(self->table, column, 2, distance)) return;
-    const int digits = distance[0] < 100 ? 3 : 0;
+    if (!read_column(self->table, column, distance)) return;
     if (self->selected)
-        orw_format(text, "their distance to %s is %.*f, and that of as few tuned samples %.*f", to, digits, distance[0],
-                   digits, distance[1]);
+        orw_format(text, "their distance to %s is %.3f, and that of as few tuned samples %.3f", to, distance[0],
+                   distance[1]);
     else
         orw_format(text,
-                   "the distance to %s is %.*f before, %.*f after\nit grows when samples get worse, and also when they "
+                   "the distance to %s is %.3f before, %.3f after\nit grows when samples get worse, and also when they "
                    "become alike",
-                   to, digits, distance[0], digits, distance[1]);
+                   to, distance[0], distance[1]);
 }
 
 static double error_of_share(double share, int count) {
@@ -87,7 +86,7 @@ static double error_of_share(double share, int count) {
 
 static void tell_confidence(const judging *self, int count, char text[ORW_FORMATTED]) {
     double sure[2], variety[2];
-    if (!read_column(self->table, "sure", 2, sure) || !read_column(self->table, "variety", 2, variety)) return;
+    if (!read_column(self->table, "sure", sure) || !read_column(self->table, "variety", variety)) return;
     if (self->selected)
         orw_format(text, "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of them", 100 * sure[0]);
     else
@@ -98,37 +97,24 @@ static void tell_confidence(const judging *self, int count, char text[ORW_FORMAT
                    100 * error_of_share(sure[1], count), variety[0], variety[1]);
 }
 
-/* As many of the pictures as `orw distance` takes, but their neighbours. False: there are too few. */
-static bool write_other_pictures(const char *data, const orw_dataset_options *options, int count, const char *path) {
-    ORW_LOCAL(orw_dataset_destroy) orw_dataset *all = NULL;
-    orw_log_enable(false); /* the run has told of them */
-    const orw_status status = orw_dataset_open(data, options, &all);
-    orw_log_enable(true);
-    if (status != ORW_OK || all->count < 3 * count) return false;
-    const size_t D = (size_t)all->height * (size_t)all->width * (size_t)all->channels;
-    for (int i = 0; i < count; i++)
-        memmove(all->pixels + (size_t)i * D, all->pixels + (size_t)(orw_dataset_spread(all, i, count) + 1) * D, D);
-    return orw_npy_write(path, count, all->height, all->width, all->channels, all->pixels) == ORW_OK;
-}
-
-/* Between so few pictures most of a distance is chance, so it comes with that of other real ones. */
-static int judge_folder(judging *self, const char *data, const orw_samples *samples, char text[ORW_FORMATTED]) {
-    const bool grey = samples->channels == 1;
-    const orw_dataset_options options = {samples->height, grey ? ORW_COLOUR_GREY : ORW_COLOUR_RGB};
-    const int count = MIN(samples->count, MOST_FOR_DISTANCE);
-    const char *others = ORW_FORMAT("%s/others.npy", self->run->folder);
-    const bool has_others = !self->selected && write_other_pictures(data, &options, count, others);
-    const int status =
-        ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count", ORW_FORMAT("%d", count),
-            "--jobs", self->run->jobs, "--set", ORW_FORMAT("model.precision=%s", self->run->precision), "--set",
-            ORW_FORMAT("data.size=%d", samples->height), "--set", grey ? "data.colour=grey" : "data.colour=rgb",
-            has_others ? ORW_FORMAT("npy:%s", others) : NULL);
-    unlink(others);
+/* The Frechet distance between so few pictures is mostly chance. */
+static int judge_folder(judging *self, const orw_dictionary *keys, const orw_samples *samples,
+                        char text[ORW_FORMATTED]) {
+    const double poor = 0.15; /* for photographs; docs/judges.md has models on both sides */
+    const char *data = orw_dictionary_get(keys, "data.set");
+    const int status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count",
+                           ORW_FORMAT("%d", MIN(samples->count, MOST_FOR_DISTANCE)), "--jobs", self->run->jobs, "--set",
+                           ORW_FORMAT("model.precision=%s", self->run->precision), "--set",
+                           ORW_FORMAT("data.size=%d", samples->height), "--set",
+                           samples->channels == 1 ? "data.colour=grey" : "data.colour=rgb");
     if (status != 0) return status;
-    tell_distance(self, "frechet", "your pictures in DINOv2's features", text);
-    double distance[3];
-    if (has_others && read_column(self->table, "frechet", 3, distance))
-        orw_append(text, ORW_FORMATTED, "\n%d others of your own pictures have %.0f", count, distance[2]);
+    tell_distance(self, "kernel", "your pictures in DINOv2's features", text);
+    double distance[2];
+    if (!self->selected && orw_dictionary_get(keys, "pretrain.start") && read_column(self->table, "kernel", distance) &&
+        distance[0] > poor)
+        orw_append(text, ORW_FORMATTED,
+                   "\nabove %g, the base model draws your pictures poorly; a larger pretrain.updates trains it longer",
+                   poor);
     return 0;
 }
 
@@ -144,7 +130,7 @@ static int judge(judging *self, const orw_dictionary *keys, const orw_samples *s
         if (many && (status = ASK(self, "alike", "--dataset", own->real, "--judge", own->judge)) == 0)
             tell_distance(self, "alike", ORW_FORMAT("real %s of the same classes", own->noun), text);
     } else if (has_dino && strncmp(data, "folder:", 7) == 0) {
-        if (samples->count >= FEWEST) status = judge_folder(self, data, samples, text);
+        if (samples->count >= FEWEST) status = judge_folder(self, keys, samples, text);
     } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
         if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
         if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10", "--jobs", self->run->jobs, "--precision",
@@ -164,7 +150,7 @@ double orw_tune_judging_seconds(const tune_settings *settings, const tune_run *r
     if (orw_model_by_name(ORW_JUDGE_MODEL, path) != ORW_OK || orw_precision_find(run->precision, &precision) != ORW_OK)
         return 0;
     const double each = precision == ORW_INT16 ? 0.07 : 0.14; /* on a Zen 3 */
-    if (data && strncmp(data, "folder:", 7) == 0) return count >= FEWEST ? 4 * MIN(count, MOST_FOR_DISTANCE) * each : 0;
+    if (data && strncmp(data, "folder:", 7) == 0) return count >= FEWEST ? 3 * MIN(count, MOST_FOR_DISTANCE) * each : 0;
     return settings->diffusion && count >= FEWEST ? 2 * count * each : 0;
 }
 
