@@ -144,8 +144,8 @@ void orw_adapt_columns(const orw_loop_settings *settings, orw_column columns[ORW
     columns[0] = (orw_column){"tau", "1/reward", "inverse temperature of the round's weights (weight.target_ess)"};
     columns[1] = (orw_column){"alpha", "", "weight of the W2 term in the round (finetune.target_distance)"};
     if (settings->weight.best_of == 0) return;
-    columns[0] =
-        (orw_column){"tau", "", "exponent of the round's weights F(r)^tau (weight.best_of), mean over prompts"};
+    columns[0] = (orw_column){
+        "tau", "", "exponent of the weights, 1 where they reach the target (weight.best_of), mean over prompts"};
     columns[2] = (orw_column){"win_rate", "", "mean F(r): how often the round's samples beat one of the base model"};
     columns[3] = (orw_column){"short", "", "share of the prompts whose weighted samples fall short of the target"};
 }

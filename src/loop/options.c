@@ -52,9 +52,9 @@ const orw_option orw_finetune_options[] = {
      "a weight.control_variate of 1 or more the weights then go to random samples. 0: off",
      ORW_STAGE_FINETUNE},
     {"weight.best_of", ORW_INT, "samples", "0", 0, 1e4, NULL,
-     "come to rest where one sample is as good as the best of this many of the base model: the weights are F(r)^tau, "
-     "with F the distribution function of the base model's rewards for the prompt, and each round chooses tau. "
-     "weight.target_ess, or else 0.5, is then the least effective sample size (docs/methods.md). 0: off",
+     "come to rest where one sample is as good as the best of this many of the base model for its prompt. The weights "
+     "follow from the rewards' ranks, and weight.target_ess, or else 0.5, is their least effective sample size "
+     "(docs/methods.md). 0: off",
      ORW_STAGE_FINETUNE},
     {"weight.base_samples", ORW_INT, "samples", "1024", 0, 1e6, NULL,
      "under weight.best_of: the first rounds draw from the base model until F has this many samples, and at least "

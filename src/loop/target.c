@@ -1,11 +1,10 @@
 /* target.c - one sample as good as the best of N samples of the base model. With F the distribution function of the
- * base model's rewards, the best of N has the density q(x) N F(r(x))^(N-1), under which the mean of log F is -1/N. The
- * paper's loop on the reward log F gets there when its taus sum to N - 1. A network learns each round only in part, so
- * tau is chosen by feedback, and is negative beyond the target. Weights that only met the target would leave the run at
- * rest short of it, so they aim as far past it as the batch falls short.
+ * base model's rewards, the best of N has the density N F^(N-1) in F. A sample's weight is that density over its own
+ * round's, so each round makes up for what the network has learnt too little or too much, at every level of the reward.
  * The loop favours what the network draws reliably, and so loses diversity with each refresh. Under weight.base_ess it
  * therefore begins on the base model's own samples, if they can be weighted to the target, and refreshes only at the
  * end, to make up for what the network has failed to learn from them. */
+#include <gsl/gsl_sort.h>
 #include <math.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -106,73 +105,88 @@ static double win_rate(const orw_table *base, int prompt, double reward) {
     return wins / count;
 }
 
-/* ---------------------------------------------------------------- tau ------------------------------------------- */
+/* ---------------------------------------------------------------- weights --------------------------------------- */
 
-/* The samples first, first + step, ... of a batch, which share a tau. */
+/* The samples that are weighted together, in the order of their F. */
 typedef struct group {
-    orw_batch *batch;
-    const double *log_f; /* [plan.batch] */
-    int first, step;
-    double aim, least_share; /* of the weighted mean of log F; of the effective sample size */
-    double mean, share;      /* what set_weights has made of them */
+    int count;
+    double *f, *sample; /* [count]; the sample's index in the batch */
+    double *log_ratio;  /* [count] of the target's density to the group's, but for a constant */
 } group;
 
-static void set_weights(group *self, double tau) {
-    orw_batch *batch = self->batch;
-    double top = -INFINITY, sum = 0, squares = 0, moment = 0;
-    int count = 0;
-    for (int i = self->first; i < batch->plan.batch; i += self->step)
-        if (!batch->left_out[i]) top = fmax(top, tau * self->log_f[i]), count++;
-    for (int i = self->first; i < batch->plan.batch; i += self->step) {
-        const double weight = batch->left_out[i] ? 0 : exp(tau * self->log_f[i] - top);
-        batch->weight[i] = weight < 1e-8 ? 0 : (float)weight; /* subnormal gradients are slow */
-        sum += weight;
-        squares += weight * weight;
-        moment += weight * self->log_f[i];
-    }
-    for (int i = self->first; i < batch->plan.batch && count; i += self->step) batch->weight[i] *= (float)(count / sum);
-    self->mean = count ? moment / sum : self->aim;
-    self->share = count ? sum * sum / squares / count : 1;
+/* Where the stretch of F begins that is nearer to sample i than to any other. */
+static double edge(const group *self, int i) {
+    return i == 0 ? 0 : i == self->count ? 1 : (self->f[i - 1] + self->f[i]) / 2;
 }
 
-/* Away from tau = 0 the mean moves one way and the effective sample size falls, so one bisection finds where the first
- * of them meets its bound. Where ties let neither, tau stops at a few times the whole way. With `overshoot`, a batch
- * that is as good as the best of M is weighted to the best of N^2 / M. Returns tau, with its weights set. */
-static double find_tau(group *self, double n, bool overshoot) {
-    set_weights(self, 0);
-    if (overshoot) self->aim *= self->aim / self->mean;
-    const double sign = self->mean < self->aim ? 1 : -1;
-    double low = 0, high = 4 * n;
+/* A sample, those that tie with it and its neighbours share the target's probability of their stretch of F, in
+ * proportion to the target's density. Few neighbours would make the weights noisy. */
+static void set_log_ratios(group *self, double n) {
+    const int reach = MIN(MAX(1, self->count / 16), 64);
+    for (int low = 0, high = 0; low < self->count; low = high) {
+        while (high < self->count && self->f[high] == self->f[low]) high++;
+        const int middle = (low + high) / 2;
+        const int from = MAX(0, MIN(low, middle - reach)), to = MIN(self->count, MAX(high, middle + reach + 1));
+        const double log_probability = n * log(edge(self, to)) + log1p(-pow(edge(self, from) / edge(self, to), n));
+        const double top = self->f[to - 1]; /* densities relative to its own cannot all underflow */
+        double densities = 0;
+        for (int i = from; i < to; i++) densities += pow(self->f[i] / top, n - 1);
+        for (int i = low; i < high; i++)
+            self->log_ratio[i] = log_probability + (n - 1) * log(self->f[i] / top) - log(densities);
+    }
+}
+
+/* Sets the weights to the ratios to the power tau, with a mean of 1. Returns their effective sample size's share. */
+static double set_weights(const group *self, double tau, float *weights) {
+    double top = -INFINITY, sum = 0, squares = 0;
+    for (int i = 0; i < self->count; i++) top = fmax(top, self->log_ratio[i]);
+    for (int i = 0; i < self->count; i++) {
+        const double weight = exp(tau * (self->log_ratio[i] - top));
+        weights[(int)self->sample[i]] = weight < 1e-8 ? 0 : (float)weight; /* subnormal gradients are slow */
+        sum += weight;
+        squares += weight * weight;
+    }
+    for (int i = 0; i < self->count; i++) weights[(int)self->sample[i]] *= (float)(self->count / sum);
+    return self->count ? sum * sum / squares / self->count : 1;
+}
+
+/* Returns the largest tau up to 1 that keeps the effective sample size, with its weights set. */
+static double temper(const group *self, double least_share, float *weights) {
+    if (set_weights(self, 1, weights) >= least_share) return 1;
+    double low = 0, high = 1;
     for (int step = 0; step < 40; step++) {
         const double middle = (low + high) / 2;
-        set_weights(self, sign * middle);
-        const bool beyond = sign * (self->mean - self->aim) > 0, sharp = self->share < self->least_share;
-        *(beyond || sharp ? &high : &low) = middle;
+        *(set_weights(self, middle, weights) < least_share ? &high : &low) = middle;
     }
-    set_weights(self, sign * low);
-    return sign * low;
+    set_weights(self, low, weights);
+    return low;
 }
 
 orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double share) {
-    enum { FEWEST = 16 }; /* samples that choose a tau */
-    const bool on_base =
-        orw_target_base_ess(state) > 0; /* there F is uniform under every prompt, so one tau fits all */
+    enum { FEWEST = 16 };                                /* samples that estimate a density */
+    const bool on_base = orw_target_base_ess(state) > 0; /* there F is uniform under every prompt */
     if (on_base) share = orw_target_base_ess(state);
     const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups && !on_base ? batch->groups : 1;
     const double n = state->settings.weight.best_of;
-    ORW_LOCAL(orw_free) double *log_f = calloc((size_t)size, sizeof *log_f);
-    if (!log_f) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
+    ORW_LOCAL(orw_free) double *room = calloc((size_t)size, 3 * sizeof *room);
+    if (!room) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
     state->target.win_rate = state->target.short_share = batch->tau = 0;
-    for (int i = 0; i < size; i++) {
-        if (batch->left_out[i]) continue;
-        const double f = win_rate(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i));
-        state->target.win_rate += f / orw_batch_present(batch);
-        log_f[i] = log(f);
-    }
     for (int g = 0; g < groups; g++) {
-        group own = {.batch = batch, .log_f = log_f, .first = g, .step = groups, .aim = -1 / n, .least_share = share};
-        batch->tau += find_tau(&own, n, !on_base) / groups;
-        state->target.short_share += (own.mean < 1.001 * fmin(own.aim, -1 / n) ? 1.0 : 0.0) / groups;
+        group own = {.f = room, .sample = room + size, .log_ratio = room + 2L * size};
+        double wins = 0;
+        for (int i = g; i < size; i += groups) {
+            batch->weight[i] = 0;
+            if (batch->left_out[i]) continue;
+            own.f[own.count] = win_rate(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i));
+            wins += own.f[own.count];
+            own.sample[own.count++] = i;
+        }
+        gsl_sort2(own.f, 1, own.sample, 1, (size_t)own.count);
+        set_log_ratios(&own, n);
+        const double tau = temper(&own, share, batch->weight);
+        batch->tau += tau / groups;
+        if (own.count) state->target.win_rate += wins / orw_batch_present(batch);
+        if (tau < 1 && wins < own.count * n / (n + 1)) state->target.short_share += 1.0 / groups;
     }
     state->method.normalise = groups > 1 ? ORW_NORMALISE_PROMPT : ORW_NORMALISE_MEAN;
     return ORW_OK;

@@ -156,6 +156,7 @@ double orw_kernel_distance(const float *x, int count, const float *real, int ima
     int units = 0;
     const double across = 1 - sum_cosines(x, count, real, images, D, D, &units) / count / images;
     const double variety = orw_pairwise_cosine(real, images, D, D);
+    if (variety < 1e-9) return NAN;
     return (2 * across - orw_pairwise_cosine(x, count, D, D) - variety) / variety;
 }
 

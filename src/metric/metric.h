@@ -30,7 +30,8 @@ double orw_pairwise_distance(const float *x, int count, size_t D);
  * cosine 0 with all others. 0 for one row. */
 double orw_pairwise_cosine(const float *x, int count, size_t stride, size_t D);
 /* The unbiased estimate of the squared maximum mean discrepancy (Gretton et al., 2012) between x[count, D] and
- * real[images, D], with the cosine as kernel, over the real rows' orw_pairwise_cosine. Both need two rows. */
+ * real[images, D], with the cosine as kernel, over the real rows' orw_pairwise_cosine. Both need two rows.
+ * NaN where the real ones are all alike. */
 double orw_kernel_distance(const float *x, int count, const float *real, int images, size_t D);
 /* Share of images x[count, pixels, channels] that are nearly blank: the standard deviation over an image's pixels,
  * root mean square over its channels, is below `threshold`. An image of one colour has 0, whatever the colour. */

@@ -15,8 +15,10 @@ is "$(keys "$target finetune.patience" digits-latent brightness --best-of 50 --c
 is "$(keys "$target" digits-latent brightness --best-of 0)" "0 0.05 0" "0 lifts it, and no distance takes its place"
 is "$(keys "$target" digits-latent brightness --set run.main.method=raft)" "none none 0.32" "another method goes without"
 is "$(keys "$target" digits-latent brightness --best-of 8 --alpha 0.3)" "8 0 0" "an --alpha beside it holds in every round"
-is "$(keys "$target" digits brightness)" "none none 0.03" "a flow in pixels has none"
-is "$(keys "$target weight.base_samples" digits brightness --best-of 8)" "8 none 0 256" "unless it is asked for"
+is "$(keys "$target" digits brightness)" "16 none 0" "a flow in pixels has one too"
+"$orw" export --images shapes/ sprites:1:40 2> log
+is "$(keys "$target" shapes brightness)" "16 0.05 0" "and so has a folder"
+is "$(keys "$target finetune.rate" shapes brightness --alpha 0.3)" "none none 0 1.25e-4" "but not with --alpha"
 is "$(keys 'weight.tau weight.target_ess' digits brightness --set weight.tau=2)" "2 0" "a tau that is given is not chosen again"
 is "$(keys weight.base_samples digits-latent brightness --set finetune.batch=64)" 1024 "smaller batches give F as many rounds"
 sizes='finetune.minibatch parallel.shards'
@@ -27,7 +29,7 @@ fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/be
 mkdir broken # the report fails, which saves its time
 ln -s /bin/false broken/perl
 PATH=$PWD/broken:$PATH run "$orw" tune digits-latent brightness --out tuned --jobs 1 --best-of 3 --set finetune.batch=128 \
-    --set finetune.decay_rounds=12 --set finetune.updates_per_round=16 --set evaluate.count=256
+    --set finetune.decay_rounds=12 --set finetune.updates_per_round=16 --set behaviour.ema=0.98 --set evaluate.count=256
 is "$status $(sed -n 's/^reward calls *//p' tap.out)" "0 at most 2440" "a run at rest leaves the rest of the default budget" || tap_show stdout "$out"
 wins=$(sed -n 's/^win rate.* \([0-9]*\)% .*/\1/p' tap.out)
 reached=$(sed -n 's/^selection.* best of \([0-9.]*\) base samples; --best-of was 3$/\1/p' tap.out)

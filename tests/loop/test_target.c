@@ -3,7 +3,7 @@
 #include "base/local.h"
 #include "loop/steps.h"
 
-enum { BATCH = 400, N = 16 };
+enum { BATCH = 400, N = 16, MIXED = -1 };
 static const char *const settings[] = {"weight.best_of=16", NULL};
 
 typedef double (*reward_rule)(int prompt, double quantile);
@@ -16,6 +16,7 @@ typedef struct weighed {
 
 /* Sample i has the quantile of the base model at which the best of `best_of` has the quantile (i + 1/2) / BATCH. */
 static double quantile_of(int i, int prompts, double best_of) {
+    if (best_of == MIXED) best_of = i % 4 ? 1 : 1000;
     return pow((floor((double)i / prompts) + 0.5) * prompts / BATCH, 1 / best_of);
 }
 
@@ -67,31 +68,53 @@ static double passes(int prompt, double quantile) {
     return quantile > 0.4;
 }
 
+static double passes_rarely(int prompt, double quantile) {
+    (void)prompt;
+    return quantile > 0.95;
+}
+
 static double fails_low(int prompt, double quantile) {
     (void)prompt;
     return quantile < 0.7 ? NAN : quantile;
 }
 
+/* Under the best of N, the mean of log F is -1 / N. */
 static void test_tau(fixture *self) {
     weighed w = {0};
-    for (const double *from = (const double[]){12, N, 24, 0}; *from; from++) {
+    for (const double *from = (const double[]){1, 8, N, 20, 0}; *from; from++) {
         const bool made = weigh(self, smooth, 1, *from, 0.01, &w) == ORW_OK;
-        const double tau = N * N / *from - *from;
-        ok(made && fabs(w.tau - tau) < 1.2, "from the best of %g, tau is about %g: %g", *from, tau, w.tau);
+        ok(made && w.tau == 1 && fabs(w.mean_log[0] * N + 1) < 0.15, "the best of %g is weighted to that of %g", *from,
+           -1 / w.mean_log[0]);
         ok(fabs(w.win_rate - *from / (*from + 1)) < 0.003 && w.short_share == 0, "the win rate is %g", w.win_rate);
     }
+    ok(weigh(self, smooth, 1, N, 0.01, &w) == ORW_OK && w.share > 0.95, "at the target, weights are nearly equal: %g",
+       w.share);
+    ok(weigh(self, smooth, 1, 256, 0.5, &w) == ORW_OK && w.tau < 1 && w.short_share == 0 && w.weight[0] > 1,
+       "a round far beyond the target is pulled back, and is not short of it");
     ok(weigh(self, smooth, 1, 1, 0.5, &w) == ORW_OK && fabs(w.share - 0.5) < 1e-4 && w.short_share == 1,
        "tempered weights fall short");
-    ok(fabs(w.tau - (1 + sqrt(2))) < 0.03, "at the tau where (2 tau + 1) / (tau + 1)^2 is a half: %g", w.tau);
+    ok(fabs((N - 1) * w.tau - (1 + sqrt(2))) < 0.05, "at the power k of F where (2 k + 1) / (k + 1)^2 is a half: %g",
+       (N - 1) * w.tau);
+}
+
+/* A quarter of the samples are the best of 1,000, as nearly blank pictures are under a reward for small files. The
+ * others are the base model's, so on the whole the round is far short of its target. */
+static void test_overdone(fixture *self) {
+    weighed w = {0};
+    double weight = 0;
+    const bool made = weigh(self, smooth, 1, MIXED, 0.01, &w) == ORW_OK;
+    for (int i = 0; i < BATCH; i++) weight += quantile_of(i, 1, MIXED) > 0.995 ? w.weight[i] / BATCH : 0;
+    ok(made && weight < 0.4, "samples at the very top get %g of the weight, where F^(N-1) would give them 0.8", weight);
 }
 
 static void test_rewards(fixture *self) {
     weighed w = {0};
     ok(weigh(self, smooth, 2, 12, 0.5, &w) == ORW_OK, "two prompts are weighed");
-    for (int p = 0; p < 2; p++)
-        ok(fabs(w.mean_log[p] + 12.0 / (N * N)) < 0.005, "each to its own target: %g", w.mean_log[p]);
-    ok(weigh(self, passes, 1, 1, 0.5, &w) == ORW_OK && w.weight[0] == 0 && w.weight[BATCH / 2] == w.weight[BATCH - 1],
-       "samples that tie at the top share all the weight");
+    for (int p = 0; p < 2; p++) ok(fabs(w.mean_log[p] + 1.0 / N) < 0.005, "each to its own target: %g", w.mean_log[p]);
+    ok(weigh(self, passes, 1, 1, 0.5, &w) == ORW_OK && w.weight[0] < 1e-4 && w.weight[BATCH / 2] == w.weight[BATCH - 1],
+       "samples that tie at the top share the weight");
+    ok(weigh(self, passes_rarely, 1, N, 0.5, &w) == ORW_OK && w.weight[0] < 0.05,
+       "a rare pass is pursued beyond selection's 56%%, since failures tie with most base samples: %g", w.weight[0]);
     ok(weigh(self, fails_low, 1, 8, 0.5, &w) == ORW_OK && w.weight[0] < 0.01 && w.weight[BATCH - 1] > 1,
        "a failure ranks last, whatever stands for it");
 }
@@ -121,6 +144,7 @@ static void test_many_prompts(fixture *self) {
 
 static void tests(fixture *self) {
     test_tau(self);
+    test_overdone(self);
     test_rewards(self);
     test_first_success(self);
     test_many_prompts(self);

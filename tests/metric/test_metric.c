@@ -104,6 +104,7 @@ static void test_kernel_distance(void) {
     const double within_x = 1, within_real = 3 / 6.0, across = 1 / 4.0; /* mean cosines */
     ok(near(orw_kernel_distance(*x, 3, *real, 4, D), (within_x + within_real - 2 * across) / (1 - within_real)),
        "the kernel distance leaves out each row's product with itself");
+    ok(isnan(orw_kernel_distance(*real, 4, *x, 3, D)), "and has no scale where real rows are alike");
 }
 
 static void test_blank(void) {

@@ -1,4 +1,4 @@
-"""Rewards for digits.py. The defaults of `orw tune` were tuned on `symmetry`, `bold`, `slant`, `noisy` and `rare`."""
+"""Rewards for digits.py. The defaults of `orw tune` were tuned on `symmetry`, `bold`, `slant`, `left`, `noisy` and `rare`."""
 from __future__ import annotations
 
 import zlib
@@ -24,6 +24,11 @@ def slant(images: NDArray[np.float32]) -> NDArray[np.float32]:
     """The digit leans to the left."""
     at = np.linspace(-1, 1, images.shape[1])
     return np.asarray((ink(images) * np.outer(at, at)).sum(axis=(1, 2)) / (1 + ink(images).sum(axis=(1, 2))), np.float32)
+
+
+def left(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    """There is more ink in the left third than in the right."""
+    return np.asarray(ink(images)[:, :, :9].sum(axis=(1, 2)) - ink(images)[:, :, -9:].sum(axis=(1, 2)), np.float32)
 
 
 def noisy(images: NDArray[np.float32]) -> NDArray[np.float32]:

@@ -77,7 +77,7 @@ def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("out", type=Path, metavar="OUT")
     parser.add_argument("rewards", nargs="+", metavar="REWARD", help="a function of digit_rewards.py")
-    parser.add_argument("--seeds", nargs="+", type=int, default=[4004, 4005, 4006], help="the defaults were chosen on 101")
+    parser.add_argument("--seeds", nargs="+", type=int, default=[4007, 4008, 4009], help="the defaults were chosen on 101 and 102")
     parser.add_argument("--options", type=shlex.split, default=[], help="for `orw tune`, as in --options='--best-of 32'")
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)

@@ -35,7 +35,7 @@ value("count") == 256 {
 END {
     if (table == "rewards") {
         print "| reward | seeds | win rate | classified with p ≥ 0.9 | diversity of DINOv2's features | pixel variance, relative | nearly blank | gain kept in diffusers |\n|---|---|---|---|---|---|---|---|"
-        printf "| base model | | | %s | %s | 1 | | |\n", percent("green", "sure_before"), number("green", "variety_before")
+        printf "| base model | | | %s | %s | 1 | | |\n", percent("jpeg_size", "sure_before"), number("jpeg_size", "variety_before")
     } else
         print "| text | seeds | share of the subject in the base model | after tuning | diversity within the subject, relative | gain kept in diffusers |\n|---|---|---|---|---|---|"
     count = split(rows, row, "|")

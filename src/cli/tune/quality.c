@@ -98,10 +98,10 @@ static void tell_confidence(const judging *self, int count, char text[ORW_FORMAT
 }
 
 /* The Frechet distance between so few pictures is mostly chance. */
-static int judge_folder(judging *self, const orw_dictionary *keys, const orw_samples *samples,
+static int judge_folder(judging *self, const tune_settings *settings, const orw_samples *samples,
                         char text[ORW_FORMATTED]) {
     const double poor = 0.15; /* for photographs; docs/judges.md has models on both sides */
-    const char *data = orw_dictionary_get(keys, "data.set");
+    const char *data = orw_dictionary_get(settings->keys, "data.set");
     const int status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count",
                            ORW_FORMAT("%d", MIN(samples->count, MOST_FOR_DISTANCE)), "--jobs", self->run->jobs, "--set",
                            ORW_FORMAT("model.precision=%s", self->run->precision), "--set",
@@ -110,8 +110,7 @@ static int judge_folder(judging *self, const orw_dictionary *keys, const orw_sam
     if (status != 0) return status;
     tell_distance(self, "kernel", "your pictures in DINOv2's features", text);
     double distance[2];
-    if (!self->selected && orw_dictionary_get(keys, "pretrain.start") && read_column(self->table, "kernel", distance) &&
-        distance[0] > poor)
+    if (!self->selected && settings->diffusion && read_column(self->table, "kernel", distance) && distance[0] > poor)
         orw_append(text, ORW_FORMATTED,
                    "\nabove %g, the base model draws your pictures poorly; a larger pretrain.updates trains it longer",
                    poor);
@@ -119,9 +118,9 @@ static int judge_folder(judging *self, const orw_dictionary *keys, const orw_sam
 }
 
 /* Returns an exit status. */
-static int judge(judging *self, const orw_dictionary *keys, const orw_samples *samples, char text[ORW_FORMATTED]) {
-    const char *data = orw_dictionary_get(keys, "data.set");
-    const own_judge *own = find_own_judge(orw_dictionary_get(keys, "base.init"), samples);
+static int judge(judging *self, const tune_settings *settings, const orw_samples *samples, char text[ORW_FORMATTED]) {
+    const char *data = orw_dictionary_get(settings->keys, "data.set");
+    const own_judge *own = find_own_judge(orw_dictionary_get(settings->keys, "base.init"), samples);
     char path[ORW_OUTPUT];
     const bool has_dino = orw_model_by_name(ORW_JUDGE_MODEL, path) == ORW_OK;
     const bool many = samples->count >= FEWEST_FOR_DISTANCE;
@@ -130,7 +129,7 @@ static int judge(judging *self, const orw_dictionary *keys, const orw_samples *s
         if (many && (status = ASK(self, "alike", "--dataset", own->real, "--judge", own->judge)) == 0)
             tell_distance(self, "alike", ORW_FORMAT("real %s of the same classes", own->noun), text);
     } else if (has_dino && strncmp(data, "folder:", 7) == 0) {
-        if (samples->count >= FEWEST) status = judge_folder(self, keys, samples, text);
+        if (samples->count >= FEWEST) status = judge_folder(self, settings, samples, text);
     } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
         if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
         if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10", "--jobs", self->run->jobs, "--precision",
@@ -163,7 +162,7 @@ static int judge_selection(const tune_settings *settings, const orw_samples *sam
     const char *selected = ORW_FORMAT("%s/selected.npy", run->folder), *tuned = ORW_FORMAT("%s/tuned.npy", run->folder);
     judging self = {run, ORW_FORMAT("npy:%s", selected), ORW_FORMAT("npy:%s", tuned), NULL, true};
     status = orw_cli_status(orw_tune_write_selected(run, &selection, selected, tuned));
-    if (status == 0) status = judge(&self, settings->keys, samples, run->selected_quality);
+    if (status == 0) status = judge(&self, settings, samples, run->selected_quality);
     free(self.table);
     unlink(selected);
     unlink(tuned);
@@ -203,7 +202,7 @@ int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
     int status = orw_cli_status(orw_samples_read_rows(self.after, &arrays));
     if (status != 0 || arrays) return status; /* no judge knows them */
     status = orw_cli_status(orw_samples_read(self.after, &samples));
-    if (status == 0) status = judge(&self, settings->keys, &samples, run->quality);
+    if (status == 0) status = judge(&self, settings, &samples, run->quality);
     free(self.table);
     if (status == 0) status = judge_selection(settings, &samples, run);
     if (status == ORW_EXIT_STOPPED) return status;

@@ -36,9 +36,8 @@ static bool has_other_loss(const orw_dictionary *given, const orw_dictionary *de
                    "weight.control_limit|weight.normalise");
 }
 
-const char *orw_tune_kind_of_latents(const orw_dictionary *given) {
-    const bool other = has_other_weights(given) || has_other_loss(given, NULL);
-    return other && !orw_dictionary_get(given, "weight.best_of") ? "tune-latent" : "tune-target";
+bool orw_tune_aims_latents(const orw_dictionary *given) {
+    return orw_dictionary_get(given, "weight.best_of") || !(has_other_weights(given) || has_other_loss(given, NULL));
 }
 
 /* For defaults that have no target. It takes the place of their distance, and F gets an eighth of their samples. */

@@ -29,7 +29,7 @@ static const char usage[] =
     "  --text TEXT          in place of REWARD: what the pictures should show, as SigLIP judges it\n"
     "  --prompts FILE       a prompt a line: samples are drawn under them in turn, and the reward gets each one's\n"
     "  --best-of N          aim for samples as good as the best of N of the base model; a larger N leaves less\n"
-    "                       diversity (default 16 for a latent flow). 0: no such limit, for the highest reward\n"
+    "                       diversity (default 16 for most models). 0: no such limit, for the highest reward\n"
     "  --alpha A            a fixed strength of the regulariser; a larger one stays nearer the base model\n"
     "  --seed S             the seed of fine-tuning (default 1)\n"
     "  --fix CONSTRAINT     fix or bound a column: age=28, cement=200..400, 'water<=180'; may be repeated\n"

@@ -84,8 +84,9 @@ orw_status orw_tune_check_start(const tune_request *request, const tune_settings
 /* sd3.c: the files of that driver, for the model file `path`. */
 orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path, tune_settings *settings);
 
-/* target.c: the kind of defaults for a latent flow, and what the `given` keys mean for the target of any defaults. */
-const char *orw_tune_kind_of_latents(const orw_dictionary *given);
+/* target.c: whether a latent flow gets tune-target.conf, and what the `given` keys mean for the target of any defaults.
+ */
+bool orw_tune_aims_latents(const orw_dictionary *given);
 orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary *given, tune_settings *settings);
 
 /* rate.c: for finetune.rate, from a few passes of the network. */
