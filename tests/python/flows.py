@@ -103,7 +103,7 @@ class Flows(unittest.TestCase):
     def test_autocast_sees_new_weights(self):
         flow = orw.Flow(nn.Linear(3, 3), 3, forward=lambda network, t, x: network(x))
         with torch.autocast("cpu"):
-            tune(flow, settings={"finetune.rate": 0.05, "finetune.warmup": 0}, out="autocast")
+            tune(flow, settings={"finetune.rate": 0.05, "finetune.warmup": 0, "weight.base_ess": 0}, out="autocast")
         self.assertGreater(orw.runs("autocast", "metrics")["loss_w2"].iloc[-1], 0)
 
     def test_inputs_go_to_the_networks_device(self):
