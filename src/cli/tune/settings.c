@@ -82,8 +82,8 @@ static orw_status start_from_model(const tune_request *request, const orw_dictio
     const bool latent = orw_network_autoencoder(network, values).network ||
                         orw_space_resolve((orw_space){.flow = network}).kind->arrays;
     settings->diffusion = !latent && orw_network_is_diffusion(network);
-    settings->kind = latent                 ? (orw_tune_aims_latents(given) ? "tune-latent tune-target" : "tune-latent")
-                     : !settings->diffusion ? "tune-pixels"
+    settings->kind = latent                          ? "tune-latent"
+                     : !settings->diffusion          ? "tune-pixels"
                      : is_plain_text(request, given) ? "tune-text"
                                                      : "tune-diffusion";
     const double blend = orw_network_blend_until(network); /* a tuned model can only keep its own */
@@ -347,8 +347,7 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(orw_dictionary_add(now, given));
     if (strcmp(settings->kind, "tune-folder") == 0)
         orw_tune_choose_for_folder(request, now, &folder, is_plain_text(request, given), settings);
-    if (strcmp(settings->kind, "tune-folder") == 0 && orw_tune_aims_latents(given))
-        settings->kind = "tune-folder tune-target";
+    settings->kind = orw_tune_kind_with_target(settings->kind, given);
     ORW_CALL(orw_tune_take_defaults(request, now, &folder, settings));
     const bool drops = settings->table && !orw_dictionary_get(settings->keys, "data.drop"); /* unless defaults choose */
     ORW_CALL(orw_tune_set_target(request, given, settings));

@@ -36,8 +36,11 @@ static bool has_other_loss(const orw_dictionary *given, const orw_dictionary *de
                    "weight.control_limit|weight.normalise");
 }
 
-bool orw_tune_aims_latents(const orw_dictionary *given) {
-    return orw_dictionary_get(given, "weight.best_of") || !(has_other_weights(given) || has_other_loss(given, NULL));
+const char *orw_tune_kind_with_target(const char *kind, const orw_dictionary *given) {
+    if (!orw_dictionary_get(given, "weight.best_of") && (has_other_weights(given) || has_other_loss(given, NULL)))
+        return kind;
+    if (strcmp(kind, "tune-latent") == 0) return "tune-latent tune-target";
+    return strcmp(kind, "tune-folder") == 0 ? "tune-folder tune-target" : kind;
 }
 
 /* For defaults that have no target. It takes the place of their distance, and F gets an eighth of their samples. */

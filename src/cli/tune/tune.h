@@ -86,7 +86,7 @@ orw_status orw_tune_start_from_sd3(const tune_request *request, const char *path
 
 /* target.c: whether a latent flow gets tune-target.conf, and what the `given` keys mean for the target of any defaults.
  */
-bool orw_tune_aims_latents(const orw_dictionary *given);
+const char *orw_tune_kind_with_target(const char *kind, const orw_dictionary *given);
 orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary *given, tune_settings *settings);
 
 /* rate.c: for finetune.rate, from a few passes of the network. */
