@@ -54,6 +54,11 @@ if [ -d "$fetched/dinov2-small" ] && [ -d "$fetched/siglip-base" ]; then
     # shellcheck disable=SC2086
     run tune shapes brightness --out o $small
     like "$out" 'above 0.15, the base model draws your pictures poorly' "the summary says that noise is not like the pictures"
+    "$BUILD/bin/orw" sample ./tiny own.npy --count 96 --steps 2 --jobs 1 2> log
+    pictures own/ npy:own.npy
+    # shellcheck disable=SC2086
+    run tune own brightness --out good $small
+    is "$(grep -c '^quality.*your pictures' tap.out) $(grep -c poorly tap.out)" "1 0" "but not of a model that drew them" || tap_show stdout "$out"
     tune photos --text "a photo of a bird" --prepare --out text > log 2>&1
     is "$(value text pretrain.start) $(value text clip.score)" "ddpm-cifar10 contrast" "a text gets its own defaults"
 else

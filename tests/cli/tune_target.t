@@ -28,8 +28,12 @@ fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/be
 
 mkdir broken # the report fails, which saves its time
 ln -s /bin/false broken/perl
-PATH=$PWD/broken:$PATH run "$orw" tune digits-latent brightness --out tuned --jobs 1 --best-of 3 --set finetune.batch=128 \
-    --set finetune.decay_rounds=12 --set finetune.updates_per_round=16 --set behaviour.ema=0.98 --set evaluate.count=256
+PATH=$PWD/broken:$PATH
+short() {
+    run "$orw" tune digits-latent brightness --jobs 1 --set finetune.batch=128 --set finetune.decay_rounds=12 \
+        --set finetune.updates_per_round=16 --set evaluate.count=256 "$@"
+}
+short --out tuned --best-of 3 --set behaviour.ema=0.98
 is "$status $(sed -n 's/^reward calls *//p' tap.out)" "0 at most 2440" "a run at rest leaves the rest of the default budget" || tap_show stdout "$out"
 wins=$(sed -n 's/^win rate.* \([0-9]*\)% .*/\1/p' tap.out)
 reached=$(sed -n 's/^selection.* best of \([0-9.]*\) base samples; --best-of was 3$/\1/p' tap.out)
@@ -37,4 +41,10 @@ is "$(awk -v w="$wins" -v n="$reached" 'BEGIN { print ((100 * n / (n + 1) - w) ^
     "the summary names the N of its win rate, $reached, which is near the target"
 like "$out" 'selected so have 1[01][0-9]% of the base' "bold digits that are selected vary more than the base model's"
 like "$out" 'their distance to real digits.* is 0\.[0-9]*, and .* tuned samples 0\.' "and the judge sees them too"
+
+short --out thin --minimise --best-of 30 --set behaviour.ema=0.9
+is "$(grep -c '^diversity.* [0-4][0-9]% ' tap.out) $(grep -c collapse tap.out)" "1 0" "thin digits vary little, and so do selected ones" || tap_show stdout "$out"
+short --out alike --minimise --best-of 200 --alpha 0 --set behaviour.ema=0.5 --set weight.control_variate=0 --set finetune.rounds=16 \
+    --set weight.base_samples=256
+like "$out" 'less than half of .* variance.*mode collapse' "a run that collapses on its way to the target is told so"
 done_testing

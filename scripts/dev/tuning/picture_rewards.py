@@ -25,5 +25,10 @@ def centre(images: NDArray[np.float32]) -> NDArray[np.float32]:
     return np.asarray(images[:, rows, columns].mean(axis=(1, 2, 3)) - images.mean(axis=(1, 2, 3)), np.float32)
 
 
+def detail(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    """Pixels differ from the mean of their two neighbours in the row."""
+    return np.asarray(abs(np.diff(images, n=2, axis=2)).mean(axis=(1, 2, 3)), np.float32)
+
+
 def contrast(images: NDArray[np.float32]) -> NDArray[np.float32]:
     return np.asarray(images.mean(axis=3).std(axis=(1, 2)), np.float32)

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "data/data.h"
+#include "loop/evaluate.h"
 #include "store/store.h"
 #include "table/tabular.h"
 
@@ -144,8 +145,10 @@ orw_status orw_tune_select(const tune_run *run, tune_selection *selection) {
     double squares = 0;
     for (int i = 0; i < base.count; i++) squares += selection->chance[i] * selection->chance[i];
     selection->effective = 1 / squares;
-    if (selection->effective >= FEWEST)
-        selection->variance = variance_of(&base, selection->chance) / variance_of(&base, NULL);
+    const bool known = selection->effective >= FEWEST;
+    const double whole = variance_of(&base, NULL), selected = known ? variance_of(&base, selection->chance) : whole;
+    if (known) selection->variance = selected / whole;
+    selection->collapsed = orw_have_shrunk(variance_of(&tuned, NULL), selected);
     return ORW_OK;
 }
 
@@ -191,5 +194,10 @@ orw_status orw_tune_print_target(FILE *to, const tune_settings *settings, const 
         fprintf(to, "%-15ssamples that are selected so have %.0f%% of the base model's variance (about %.0f samples)\n",
                 "", 100 * found.variance, found.effective);
     if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
+    if (found.collapsed)
+        fprintf(to,
+                "%-15sThe tuned samples have less than half of %s variance. Look at them for mode collapse, and try a "
+                "smaller --best-of.\n",
+                "", isfinite(found.variance) ? "selection's" : "the base model's");
     return ORW_OK;
 }

@@ -10,6 +10,7 @@ typedef struct tune_selection {
     bool at_least;    /* the base samples are too few to tell a larger N */
     double effective; /* number of base samples that the rest is estimated from */
     double variance;  /* of selected samples, over the base model's; NaN: too few */
+    bool collapsed;   /* the tuned samples have far less than that, or else than the base model's */
     int count;        /* of the base samples */
     double *chance;   /* [count], of each to be selected; their sum is 1 */
 } tune_selection;
