@@ -30,7 +30,7 @@ const orw_option orw_finetune_options[] = {
      "counting evaluations and what restarts have repeated. --extend with a larger limit continues it. 0: no limit",
      ORW_INCIDENTAL},
     {"finetune.patience", ORW_INT, "rounds", "0", 0, 1e9, NULL,
-     "under weight.best_of: end a run that has reached its target when its win rate over this many rounds is hardly "
+     "under weight.best_of: end a run whose weights reach the target when its win rate over this many rounds is hardly "
      "above that of as many before, but not before finetune.decay_rounds. --extend with 0 continues it. 0: never",
      ORW_INCIDENTAL},
     {"finetune.replay", ORW_INT, "designs", "0", 0, 1e7, NULL,

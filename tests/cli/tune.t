@@ -81,6 +81,7 @@ is "$(policy "results/mine/$folder/policy.h5")" "$(policy "again/$folder/policy.
 cp results/mine/tune.conf kept.conf
 run readme digits-latent "$small --minimise --calls 300"
 is "$status $(cmp kept.conf results/mine/tune.conf)" "2 " "a smaller budget is refused, and tune.conf stays"
+like "$err" 'expected --calls [0-9][0-9]* or more' "the message names the budget"
 run readme digits-latent "$small --minimise --calls 1000 --prepare"
 like "$out" '^orw submit .* --extend' "a longer run is submitted from its end"
 echo 'def reward(images): return 0 * images.sum(axis=(1, 2, 3))' > mine.py

@@ -24,6 +24,7 @@ is "$(keys weight.base_samples digits-latent brightness --set finetune.batch=64)
 sizes='finetune.minibatch parallel.shards'
 is "$(keys "$sizes" digits brightness) $(keys "$sizes" digits brightness --set finetune.batch=6)" "32 4 6 2" "minibatch and shards fit a smaller batch"
 is "$(keys "$sizes" digits brightness --set evaluate.count=25)" "32 1" "and an odd number of evaluated samples"
+fails 'best-of.*base model' "the best of one is no target" "$orw" tune digits-latent brightness --best-of 1 --out refused
 fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/beams.csv" brightness --best-of 8 --out refused
 
 mkdir broken # the report fails, which saves its time
@@ -39,12 +40,12 @@ wins=$(sed -n 's/^win rate.* \([0-9]*\)% .*/\1/p' tap.out)
 reached=$(sed -n 's/^selection.* best of \([0-9.]*\) base samples; --best-of was 3$/\1/p' tap.out)
 is "$(awk -v w="$wins" -v n="$reached" 'BEGIN { print ((100 * n / (n + 1) - w) ^ 2 < 2), (n > 2 && n < 4.5) }')" "1 1" \
     "the summary names the N of its win rate, $reached, which is near the target"
-like "$out" 'selected so have 1[01][0-9]% of the base' "bold digits that are selected vary more than the base model's"
-like "$out" 'their distance to real digits.* is 0\.[0-9]*, and .* tuned samples 0\.' "and the judge sees them too"
+like "$out" 'without tuning, leaves 1[01][0-9]% of the base' "bold digits that are selected vary more than the base model's"
+like "$out" 'distance to real digits.*: 0\.[0-9]* selected, 0\.[0-9]* tuned' "and the judge sees them too"
 
 short --out thin --minimise --best-of 30 --set behaviour.ema=0.9
 is "$(grep -c '^diversity.* [0-4][0-9]% ' tap.out) $(grep -c collapse tap.out)" "1 0" "thin digits vary little, and so do selected ones" || tap_show stdout "$out"
-short --out alike --minimise --best-of 200 --alpha 0 --set behaviour.ema=0.5 --set weight.control_variate=0 --set finetune.rounds=16 \
-    --set weight.base_samples=256
-like "$out" 'less than half of .* variance.*mode collapse' "a run that collapses on its way to the target is told so"
+short --out alike --minimise --best-of 0 --alpha 0 --set behaviour.ema=0.5 --set weight.control_variate=0 --set finetune.rounds=16
+like "$out" 'Less than half of .* variance.*mode collapse' "a run that collapses is told so, also without a target"
+like "$out" 'too few base samples are as good' "and that it is beyond selection"
 done_testing

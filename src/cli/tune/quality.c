@@ -71,8 +71,8 @@ static void tell_distance(const judging *self, const char *column, const char *t
     double distance[2];
     if (!read_column(self->table, column, distance)) return;
     if (self->selected)
-        orw_format(text, "their distance to %s is %.3f, and that of as few tuned samples %.3f", to, distance[0],
-                   distance[1]);
+        orw_format(text, "on so few samples, the distance to %s is larger and rough: %.2f selected, %.2f tuned", to,
+                   distance[0], distance[1]);
     else
         orw_format(text,
                    "the distance to %s is %.3f before, %.3f after\nit grows when samples get worse, and also when they "
@@ -88,7 +88,7 @@ static void tell_confidence(const judging *self, int count, char text[ORW_FORMAT
     double sure[2], variety[2];
     if (!read_column(self->table, "sure", sure) || !read_column(self->table, "variety", variety)) return;
     if (self->selected)
-        orw_format(text, "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of them", 100 * sure[0]);
+        orw_format(text, "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the selected ones", 100 * sure[0]);
     else
         orw_format(text,
                    "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the pictures before, %.0f%% after\n"

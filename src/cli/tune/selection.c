@@ -183,21 +183,27 @@ int orw_tune_best_of(const tune_settings *settings) {
     return text ? (int)atof(text) : 0;
 }
 
-orw_status orw_tune_print_target(FILE *to, const tune_settings *settings, const tune_run *run) {
+orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, const tune_run *run) {
     ORW_LOCAL(orw_tune_selection_clear) tune_selection found = {0};
-    if (orw_tune_best_of(settings) == 0) return ORW_OK;
+    const int asked = orw_tune_best_of(settings);
     ORW_CALL(orw_tune_select(run, &found));
     if (found.best_of == 0) return ORW_OK;
-    fprintf(to, "%-15sa tuned sample wins as often as the best of %s%.*f base samples; --best-of was %d\n", "selection",
-            found.at_least ? "at least " : "", found.best_of < 9.95, found.best_of, orw_tune_best_of(settings));
+    fprintf(to, "%-15sa tuned sample wins as often as the best of %s%.*f base samples%s\n", "selection",
+            found.at_least ? "at least " : "", found.best_of < 9.95, found.best_of,
+            asked ? ORW_FORMAT("; --best-of was %d", asked) : "");
     if (isfinite(found.variance))
-        fprintf(to, "%-15ssamples that are selected so have %.0f%% of the base model's variance (about %.0f samples)\n",
-                "", 100 * found.variance, found.effective);
+        fprintf(
+            to,
+            "%-15sselecting those, without tuning, leaves %.0f%% of the base model's variance (about %.0f samples)\n",
+            "", 100 * found.variance, found.effective);
+    else
+        fprintf(to, "%-15stoo few base samples are as good for a comparison, so look at the tuned ones for flaws\n",
+                "");
     if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
     if (found.collapsed)
-        fprintf(to,
-                "%-15sThe tuned samples have less than half of %s variance. Look at them for mode collapse, and try a "
-                "smaller --best-of.\n",
-                "", isfinite(found.variance) ? "selection's" : "the base model's");
+        fprintf(
+            to,
+            "%-15sLess than half of %s variance is left. Look for mode collapse, and ask for less with --best-of.\n",
+            "", isfinite(found.variance) ? "selection's" : "the base model's");
     return ORW_OK;
 }

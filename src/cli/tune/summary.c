@@ -187,7 +187,7 @@ static orw_status print_comparison(FILE *to, const tune_request *request, const 
     if (!settings->table) ORW_CALL(print_win_rate(to, run, &before, &after));
     if (!settings->table) ORW_CALL(print_diversity(to, "diversity", "the", run->folder));
     print_quality(to, run->quality);
-    ORW_CALL(orw_tune_print_target(to, settings, run));
+    if (!settings->table) ORW_CALL(orw_tune_print_selection(to, settings, run));
     ORW_CALL(print_calls(to, settings, run, standard_error(&before)));
     return *run->control ? print_control(to, settings, run, &after, sign) : ORW_OK;
 }

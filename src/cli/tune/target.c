@@ -79,6 +79,9 @@ orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary
                          "--best-of: found the table %s, whose search looks for the best designs; expected a model or "
                          "pictures",
                          request->source);
+    if (request->best_of == 1)
+        return orw_error(ORW_ERR_INPUT,
+                         "--best-of: found 1, which is the base model; expected 2 or more, or 0 for no limit");
     if (orw_dictionary_get(keys, "weight.base_ess") && has_other_loss(given, keys))
         ORW_CALL(orw_dictionary_set(keys, "weight.base_ess", "0"));
     if (wanted && !usual && !orw_dictionary_get(keys, "weight.base_samples")) ORW_CALL(add_target(keys));

@@ -28,8 +28,8 @@ static const char usage[] =
     "  --minimise           a smaller reward is better\n"
     "  --text TEXT          in place of REWARD: what the pictures should show, as SigLIP judges it\n"
     "  --prompts FILE       a prompt a line: samples are drawn under them in turn, and the reward gets each one's\n"
-    "  --best-of N          aim for samples as good as the best of N of the base model; a larger N leaves less\n"
-    "                       diversity (default 16 for most models). 0: no such limit, for the highest reward\n"
+    "  --best-of N          aim for samples as good as the best of N of the base model; a larger N costs diversity\n"
+    "                       and quality (default 16 for most models). 0: no limit, so the samples may collapse\n"
     "  --alpha A            a fixed strength of the regulariser; a larger one stays nearer the base model\n"
     "  --seed S             the seed of fine-tuning (default 1)\n"
     "  --fix CONSTRAINT     fix or bound a column: age=28, cement=200..400, 'water<=180'; may be repeated\n"
@@ -169,10 +169,9 @@ static int find_shorter_run(const tune_request *request, const tune_settings *se
     if (status == 0) status = find_run(request, &shorter, &earlier);
     if (status != 0 || !earlier.complete) return status;
     if (asked < finished)
-        return orw_cli_status(
-            orw_error(ORW_ERR_INPUT,
-                      "--calls: %s has a longer run (%s = %d, not %d); expected at least its budget, or another --out",
-                      request->out, key, finished, asked));
+        return orw_cli_status(orw_error(
+            ORW_ERR_INPUT, "%s: has a run with a larger budget; expected --calls %ld or more, or another --out",
+            request->out, settings->table ? finished : orw_calls_planned(&settings->schedule, finished)));
     const long least = settings->table ? 0 : orw_calls_to_continue(&settings->schedule, run->folder, finished);
     if (request->calls && request->calls < least)
         return orw_cli_status(orw_error(
