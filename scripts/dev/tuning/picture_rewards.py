@@ -1,4 +1,4 @@
-"""Rewards for measure.py. The defaults of `orw tune` were tuned on `blue`, `layout`, `contrast`, small files, a horse, a dog, a ship and a truck."""
+"""Rewards for measure.py. The defaults of `orw tune` were tuned on `blue`, `layout`, `detail`, `contrast`, small files, a horse, a dog, a ship and a truck."""
 from __future__ import annotations
 
 import numpy as np
