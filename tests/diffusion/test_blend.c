@@ -167,7 +167,7 @@ static void check_colour(orw_tape *tape) {
     const double before = added_colour(tape, (orw_field){network, base});
     const double kept = (added_colour(tape, (orw_field){plain, values}) - before) /
                         (added_colour(tape, (orw_field){blended, tuned}) - before);
-    ok(kept > 0.9 && kept < 1.3, "it keeps a gain in colour (%.3f of it)", kept);
+    ok(fabs(kept - 1) < 0.1, "it keeps a gain in colour (%.3f of it)", kept);
 }
 
 /* Of two fields' predicted images at the first step of DDIM. */

@@ -19,8 +19,8 @@ enum { POINTS = 192, BATCH = 8, BATCHES = POINTS / BATCH, GRID = 4, DRIFTS = 1 +
 enum { FEWEST_BLOCKS = 64, MOST_BLOCKS = 1024 }; /* of one size in one point, which stand for the others */
 static const double earliest = 0.005, latest = 0.97, ridge = 1e-5;
 /* Of the predicted image's errors in a pixel and in its mean, and of errors that last; chosen on ddpm-cifar10.
- * Without the first, DDIM tints the samples. With a hundred times as much, small files lose twice as much gain. */
-static const double pixel_weight = 0.003, mean_weight = 0.007, drift_weight = 1;
+ * Without the first, DDIM tints the samples. Much more of it costs fine detail. The last balances the other two. */
+static const double pixel_weight = 0.003, mean_weight = 0.007, drift_weight = 0.01;
 
 /* A row has the 3 x 3 inputs of a pixel in the order of the layer's weights, a 1 for its bias, and the targets. What
  * points add up to are [columns + DRIFTS, columns] numbers: the lower triangle of the rows' Gram matrix, and the sums
