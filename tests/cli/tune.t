@@ -81,7 +81,11 @@ is "$(policy "results/mine/$folder/policy.h5")" "$(policy "again/$folder/policy.
 cp results/mine/tune.conf kept.conf
 run readme digits-latent "$small --minimise --calls 300"
 is "$status $(cmp kept.conf results/mine/tune.conf)" "2 " "a smaller budget is refused, and tune.conf stays"
-like "$err" 'expected --calls [0-9][0-9]* or more' "the message names the budget"
+budget=$(sed -n 's/.*expected --calls \([0-9]*\) or more.*/\1/p' tap.err)
+run readme digits-latent "$small --minimise --calls $((budget - 1)) --prepare"
+below=$status
+run readme digits-latent "$small --minimise --calls $budget --prepare"
+is "$below $status" "2 0" "the message names the least budget that is taken"
 run readme digits-latent "$small --minimise --calls 1000 --prepare"
 like "$out" '^orw submit .* --extend' "a longer run is submitted from its end"
 echo 'def reward(images): return 0 * images.sum(axis=(1, 2, 3))' > mine.py

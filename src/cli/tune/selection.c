@@ -197,7 +197,8 @@ orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, con
             "%-15sselecting those, without tuning, leaves %.0f%% of the base model's variance (about %.0f samples)\n",
             "", 100 * found.variance, found.effective);
     else
-        fprintf(to, "%-15stoo few base samples are as good for a comparison, so look at the tuned ones for flaws\n",
+        fprintf(to,
+                "%-15stoo few base samples are as good, so there is no comparison; look at the tuned ones for flaws\n",
                 "");
     if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
     if (found.collapsed)
