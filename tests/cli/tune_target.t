@@ -48,4 +48,21 @@ is "$(grep -c '^diversity.* [0-4][0-9]% ' tap.out) $(grep -c collapse tap.out)" 
 short --out alike --minimise --best-of 0 --alpha 0 --set behaviour.ema=0.5 --set weight.control_variate=0 --set finetune.rounds=16
 like "$out" 'Less than half of .* variance.*mode collapse' "a run that collapses is told so, also without a target"
 like "$out" 'too few base samples are as good' "and that it is beyond selection"
+
+if has_python h5py; then
+    run "$orw" tune photos brightness --out classes --jobs 1 --set finetune.rounds=1 --set finetune.batch=20 --set evaluate.count=40 \
+        --set finetune.updates_per_round=4 --set finetune.rate=3e-3 --set finetune.warmup=0 --set solver.steps=2
+    shares=$(python3 - classes/tune/runs/base/samples/final.h5 classes/samples.h5 << 'END'
+import sys, h5py, numpy as np
+def variances(path):
+    with h5py.File(path) as file:
+        images, classes = file["images"][:], file["class"][:]
+    return np.array([np.mean([images[classes == one].var(axis=0) for one in classes]), images.var(axis=0).mean()])
+print(*(f"{share:.0%}" for share in variances(sys.argv[2]) / variances(sys.argv[1])))
+END
+)
+    like "$out" "have ${shares% *} of the base model's variance within a class" "diversity is measured within classes, where all samples have ${shares#* }"
+else
+    skip "no h5py"
+fi
 done_testing

@@ -1,6 +1,7 @@
 /* selection.c - the best of N base samples, estimated from the base model's evaluation without another reward call. */
 #include "selection.h"
 
+#include <gsl/gsl_sort_float.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
@@ -20,15 +21,17 @@ typedef struct evaluation {
     size_t D;
     const double *reward; /* [count]; NULL: none */
     const float *prompt;  /* [count], or the class; NULL: none */
+    size_t *order;        /* [count], by prompt */
+    bool grouped;         /* there are several prompts, with two samples or more on average */
 } evaluation;
 
 static void clear_evaluation(evaluation *self) {
     orw_samples_free(&self->pictures);
     orw_samples_free_rows(&self->arrays);
+    free(self->order);
 }
 
-static orw_status read_evaluation(const char *folder, evaluation *self) {
-    const char *path = ORW_FORMAT("%s/samples/final.h5", folder);
+static orw_status read_samples(const char *path, evaluation *self) {
     const orw_samples *pictures = &self->pictures;
     ORW_CALL(orw_samples_read_rows(path, &self->arrays));
     if (self->arrays) {
@@ -44,6 +47,26 @@ static orw_status read_evaluation(const char *folder, evaluation *self) {
     self->D = (size_t)pictures->height * (size_t)pictures->width * (size_t)pictures->channels;
     self->prompt = pictures->prompt ? pictures->prompt : pictures->class_of;
     self->reward = pictures->reward;
+    return ORW_OK;
+}
+
+/* In `order`, the place after the last sample with the prompt of the one at `first`. */
+static int end_of_group(const evaluation *of, int first) {
+    int end = first + 1;
+    while (end < of->count && of->prompt[of->order[end]] == of->prompt[of->order[first]]) end++;
+    return end;
+}
+
+static orw_status read_evaluation(const char *folder, evaluation *self) {
+    ORW_CALL(read_samples(ORW_FORMAT("%s/samples/final.h5", folder), self));
+    const size_t count = (size_t)self->count;
+    if (!(self->order = calloc(count + 1, sizeof *self->order))) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    for (size_t i = 0; i < count; i++) self->order[i] = i;
+    if (!self->prompt) return ORW_OK;
+    gsl_sort_float_index(self->order, self->prompt, 1, count);
+    int groups = 0;
+    for (int first = 0; first < self->count; first = end_of_group(self, first)) groups++;
+    self->grouped = groups > 1 && 2 * groups <= self->count;
     return ORW_OK;
 }
 
@@ -111,22 +134,43 @@ static void find_best_of(const rank *ranks, double wins, tune_selection *self) {
     self->best_of = low;
 }
 
-/* Summed over elements, and unbiased. chance[count] has the sum 1; NULL: all are equal. */
-static double variance_of(const evaluation *base, const double *chance) {
-    double variance = 0, squares = 0;
-    for (size_t d = 0; d < base->D; d++) {
-        double mean = 0, square = 0;
-        for (int i = 0; i < base->count; i++) {
-            const size_t at = (size_t)i * base->D + d;
-            const double x = base->arrays ? (double)base->arrays->rows[at] : (double)base->pictures.pixels[at];
-            const double weight = chance ? chance[i] : 1.0 / base->count;
-            mean += weight * x;
-            square += weight * x * x;
-            squares += d == 0 ? weight * weight : 0;
+static double element_of(const evaluation *of, size_t i, size_t d) {
+    return of->arrays ? (double)of->arrays->rows[i * of->D + d] : (double)of->pictures.pixels[i * of->D + d];
+}
+
+/* Summed over elements, and unbiased. It is pooled within the groups, whose differences would hide a model that draws
+ * one picture for each. chance[count] has the sum 1; NULL: all are equal. */
+static double variance_of(const evaluation *of, const double *chance) {
+    double variance = 0, freedom = 1;
+    for (int first = 0, end = 0; first < of->count; first = end) {
+        end = of->grouped ? end_of_group(of, first) : of->count;
+        for (size_t d = 0; d < of->D; d++) {
+            double mass = 0, masses = 0, sum = 0, square = 0;
+            for (const size_t *i = of->order + first; i < of->order + end; i++) {
+                const double x = element_of(of, *i, d) - element_of(of, of->order[first], d);
+                const double weight = chance ? chance[*i] : 1.0 / of->count;
+                mass += weight;
+                masses += weight * weight;
+                sum += weight * x;
+                square += weight * x * x;
+            }
+            if (mass == 0) break;
+            variance += square - sum * sum / mass;
+            freedom -= d == 0 ? masses / mass : 0;
         }
-        variance += square - mean * mean;
     }
-    return variance / (1 - squares);
+    return variance / freedom;
+}
+
+orw_status orw_tune_print_diversity(FILE *to, const char *name, const char *whose, const char *folder) {
+    ORW_LOCAL(clear_evaluation) evaluation base = {0}, own = {0};
+    ORW_CALL(read_evaluation(ORW_FORMAT("%s/../base", folder), &base));
+    ORW_CALL(read_evaluation(folder, &own));
+    const double share = variance_of(&own, NULL) / variance_of(&base, NULL);
+    if (isfinite(share))
+        fprintf(to, "%-15s%s samples have %.0f%% of the base model's variance%s\n", name, whose, 100 * share,
+                base.grouped ? " within a class or prompt" : "");
+    return ORW_OK;
 }
 
 orw_status orw_tune_select(const tune_run *run, tune_selection *selection) {

@@ -76,18 +76,6 @@ static orw_status print_win_rate(FILE *to, const tune_run *run, const rewards *b
     return ORW_OK;
 }
 
-static orw_status print_diversity(FILE *to, const char *name, const char *whose, const char *folder) {
-    ORW_LOCAL(orw_cli_table_free) cli_table table = {0};
-    int column = 0;
-    const char *path = ORW_FORMAT("%s/run.h5", folder);
-    ORW_CALL(orw_cli_table_read(path, "evaluation", &table));
-    ORW_CALL(orw_cli_table_column(&table, "pairwise_variance", &column));
-    if (table.rows == 0 || !(table.values[column] > 0)) return ORW_OK;
-    fprintf(to, "%-15s%s samples have %.0f%% of the base model's variance\n", name, whose,
-            100 * table.values[(table.rows - 1) * table.columns + column] / table.values[column]);
-    return ORW_OK;
-}
-
 static void print_quality(FILE *to, const char *lines) {
     for (const char *name = "quality"; *lines; name = "", lines += strcspn(lines, "\n"), lines += *lines != '\0')
         fprintf(to, "%-15s%.*s\n", name, (int)strcspn(lines, "\n"), lines);
@@ -173,7 +161,7 @@ static orw_status print_control(FILE *to, const tune_settings *settings, const t
     ORW_CALL(orw_tune_win_rate(run->control, run->folder, &wins));
     fprintf(to, "%-15sa tuned sample beats a control sample %.0f%% of the time%s\n", "", 100 * wins,
             beats_chance(wins, &control, tuned) ? "" : ", which shows no gain from the reward");
-    return print_diversity(to, "", "the control's", run->control);
+    return orw_tune_print_diversity(to, "", "the control's", run->control);
 }
 
 static orw_status print_comparison(FILE *to, const tune_request *request, const tune_settings *settings,
@@ -185,7 +173,7 @@ static orw_status print_comparison(FILE *to, const tune_request *request, const 
     print_rewards(to, &before, &after, sign, settings->table);
     /* A search chooses its designs, so they are no random samples. */
     if (!settings->table) ORW_CALL(print_win_rate(to, run, &before, &after));
-    if (!settings->table) ORW_CALL(print_diversity(to, "diversity", "the", run->folder));
+    if (!settings->table) ORW_CALL(orw_tune_print_diversity(to, "diversity", "the", run->folder));
     print_quality(to, run->quality);
     if (!settings->table) ORW_CALL(orw_tune_print_selection(to, settings, run));
     ORW_CALL(print_calls(to, settings, run, standard_error(&before)));
