@@ -124,11 +124,12 @@ static void print_cost(const tune_request *request, const tune_settings *setting
     const double seconds =
         planned + orw_tune_judging_seconds(settings, run) + orw_tune_exporting_seconds(settings, run) + overhead;
     if (planned == 0) return;
-    orw_log("cost: at most %ld reward calls, and about %s%s%s",
+    orw_log("cost: at most %ld reward calls, and about %s%s%s%s",
             run->resumed && request->calls ? request->calls : settings->calls,
             seconds < 120 ? ORW_FORMAT("%.0f core-seconds", seconds + 0.5)
                           : ORW_FORMAT("%.0f core-minutes", seconds / 60),
             run->cost.uncounted > 0 ? " besides the reward's own time" : "",
+            run->resumed ? ", including what the run has spent already" : "",
             *run->control ? "; the control costs as much again" : "");
 }
 
