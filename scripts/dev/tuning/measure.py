@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes 20 to 30 core-minutes on a Zen 3.
+"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes about 30 core-minutes on a Zen 3.
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
 CASE-control is the run that `--control` adds, whose weights go to random samples. CASE-long continues a copy to four times the calls.
-It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` needs diffusers too.
+It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` and --flow need diffusers too.
 OUT keeps the samples as CASE-SEED-COUNT.npy, for `orw grid` and `orw distance`.
 
   minutes          CPU time of `orw tune`, on the machine of that line
@@ -20,6 +20,7 @@ import importlib
 import importlib.util
 import os
 import re
+import shlex
 import shutil
 import subprocess
 from pathlib import Path
@@ -58,9 +59,9 @@ def judged(path: Path, case: str) -> dict[str, float]:
     return {name: float(values[names.index(name)]) for name in JUDGED}
 
 
-def draw(model: object, path: Path, count: int) -> Path:
+def draw(model: object, path: Path, count: int, *options: object) -> Path:
     if not path.exists():
-        orw("sample", model, path, "--count", count, "--seed", NOISE, "--solver", "abm", "--steps", 14)
+        orw("sample", model, path, "--count", count, "--seed", NOISE, "--solver", "abm", "--steps", 14, *options)
     return path
 
 
@@ -82,40 +83,38 @@ def scores(path: Path, case: str) -> list[float]:
     return [float(row[1]) for row in table if not row[0].startswith("#")]
 
 
-def tune(run: Path, case: str, seed: int, *options: object) -> None:
-    reward = [REWARDS[case]] if case in REWARDS else ["--text", SUBJECTS[case]]
-    orw("tune", BASE, *reward, "--seed", seed, "--jobs", 1, "--out", run, *options)
-
-
-def tuned_policy(out: Path, case: str, variant: str, seed: int) -> tuple[Path, float]:
+def tuned_policy(args: argparse.Namespace, case: str, variant: str, seed: int) -> tuple[Path, float]:
     """The time is known only for a plain run that is made here from its start."""
-    run, longer = out / f"{case}-{seed}", out / f"{case}-{variant}-{seed}"
+    def tune(folder: Path, *options: object) -> None:
+        reward = [REWARDS[case]] if case in REWARDS else ["--text", SUBJECTS[case]]
+        orw("tune", args.model, *reward, "--seed", seed, "--jobs", 1, "--out", folder, *args.options, *options)
+
+    run, longer = args.out / f"{case}-{seed}", args.out / f"{case}-{variant}-{seed}"
     fresh, began = not run.exists(), sum(os.times()[2:4])
-    if not (run / "pipeline").exists():
-        tune(run, case, seed)
+    tune(run)
     if variant == "control":
-        tune(run, case, seed, "--control")
+        tune(run, "--control")
         return next(run.glob("tune/runs/orw-tau0-*/policy.h5")), np.nan
     if variant:
         if not longer.exists():
             Path(shutil.copytree(run, f"{longer}.part", dirs_exist_ok=True)).rename(longer)
         calls = re.findall(r"reward calls +at most (\d+)", (run / "tune/summary.txt").read_text())[0]
-        tune(longer, case, seed, "--calls", 4 * int(calls))
+        tune(longer, "--calls", 4 * int(calls))
         return longer / "policy.h5", np.nan
     return run / "policy.h5", (sum(os.times()[2:4]) - began) / 60 if fresh else np.nan
 
 
-def measure(out: Path, name: str, seed: int, count: int) -> dict[str, float]:
-    case, _, variant = name.partition("-")
-    policy, minutes = tuned_policy(out, case, variant, seed)
-    found = {"minutes": minutes}
-    files = [draw(BASE, out / f"base-{count}.npy", count), draw(policy, out / f"{name}-{seed}-{count}.npy", count)]
+def measure(args: argparse.Namespace, name: str, seed: int) -> dict[str, float]:
+    out, count, (case, _, variant) = args.out, args.count, name.partition("-")
+    policy, minutes = tuned_policy(args, case, variant, seed)
+    found, flow = {"minutes": minutes}, [] if args.model == BASE else ["--flow", args.model]
+    files = [draw(args.model, out / f"base-{count}.npy", count), draw(policy, out / f"{name}-{seed}-{count}.npy", count, *flow)]
     found["variance"] = np.load(files[1]).var(axis=0).mean() / np.load(files[0]).var(axis=0).mean()
     found["blank"] = np.mean((np.load(files[1]) / 127.5).var(axis=(1, 2)).mean(axis=1) < 0.1**2)
     found |= {key + when: value for when, path in zip(("_before", ""), files) for key, value in judged(path, case).items()}
     before, after = (np.array(scores(path, case)) for path in files)
     found |= {"wins": (1 + np.sign(after[:, None] - before).mean()) / 2, "gain": after.mean() - before.mean()}
-    if importlib.util.find_spec("diffusers") and variant != "control":
+    if importlib.util.find_spec("diffusers") and variant != "control" and not flow:
         pipelines = {"base": Path(os.environ.get("ORW_DATA", ROOT / "data"), "models", BASE), f"{name}-{seed}": policy.with_name("pipeline")}
         means = [np.mean(scores(draw_in_diffusers(folder, out / f"{stem}-{count}-diffusers.npy", count // 4), case)) for stem, folder in pipelines.items()]
         found["pipeline_gain"] = float(means[1] - means[0])
@@ -127,8 +126,11 @@ def main() -> None:
     parser.add_argument("out", type=Path, metavar="OUT", help="gets the runs and their samples")
     parser.add_argument("table", type=Path, metavar="TABLE")
     parser.add_argument("cases", nargs="+", choices=[case + variant for case in REWARDS | SUBJECTS for variant in VARIANTS])
-    parser.add_argument("--seeds", nargs="+", type=int, default=[4004, 4005, 4006], help="the defaults were chosen on 101 and 4001 to 4003")
+    parser.add_argument("--seeds", nargs="+", type=int, default=[4005, 4006, 4007], help="the defaults were chosen on 101 and 4001 to 4004")
     parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
+    parser.add_argument("--flow", dest="model", action="store_const", const=HERE / "ddpm_flow.py", default=BASE,
+                        help="run the model in PyTorch, with the defaults for large networks; give another OUT and TABLE")
+    parser.add_argument("--options", type=shlex.split, default=[], help="for `orw tune`, as in --options='--best-of 32'; likewise")
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)
     header = "\t".join(["# case", "seed", "count", *COLUMNS]) + "\n"
@@ -136,10 +138,10 @@ def main() -> None:
         args.table.write_text(header)
     if not args.table.read_text().startswith(header):
         parser.error(f"{args.table}: has other columns")
-    for start in ((case, seed, args.count) for seed in args.seeds for case in args.cases):
-        key = "".join(f"{part}\t" for part in start)
+    for case, seed in ((case, seed) for seed in args.seeds for case in args.cases):
+        key = f"{case}\t{seed}\t{args.count}\t"
         if f"\n{key}" not in args.table.read_text():
-            found = measure(args.out, *start)
+            found = measure(args, case, seed)
             with args.table.open("a") as table:
                 print(key + "\t".join(f"{found.get(name, np.nan):.4g}" for name in COLUMNS), file=table)
 
