@@ -74,4 +74,9 @@ is "$(keys "$target" aimed --best-of 6)" "6 8 0.1 0" "--best-of moves a target o
 is "$(keys "$target" aimed --best-of 0)" "0 8 0.1 0.5" "0 lifts it, and tau still adapts"
 is "$(keys "$target" aimed --alpha 0.5)" "4 8 0 0" "--alpha leaves it, and holds in every round"
 is "$(keys "$target" aimed --set weight.tau=2)" "0 8 0.1 0" "a tau takes its place"
+
+defaults 'finetune.batch = 8' 'finetune.solver_steps = 6'
+steps() { keys finetune.solver_steps few --set "$1"; }
+is "$(steps finetune.warmup=1) $(steps solver.kind=euler) $(steps run.main.method=control)" "6 0 0" \
+    "fewer steps for the training samples suit only the defaults' solver and method"
 done_testing

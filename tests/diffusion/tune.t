@@ -68,16 +68,10 @@ cp o/$weights kept
 run tune --out o
 like "$status $(cmp kept o/$weights)$(grep pipeline tap.err)" '^0 warning: .*not written by orw tune' "a folder without the card is the user's"
 
-variate() { sed -n 's/^\(weight.control_variate\|finetune.solver_steps\) = //p' "$1/tune.conf" | xargs; }
-
-like "$(variate o)" '^1\.[0-9]* [1-9]$' "a new folder has few steps and the control variate"
+is "$(grep -c '^weight.control_variate = 1\.' o/tune.conf) $(grep -c solver_steps o/tune.conf)" "1 0" "a new folder has the control variate, and trains on samples of all steps"
 like "$(grep -E 'control_limit = |decay_rounds = ' o/tune.conf | sort | xargs)" 'decay_rounds = [1-9].*control_limit = clip$' "and what keeps a long run stable"
 run tune --out plain --prepare --set weight.control_variate=0 --set finetune.final_share=1
 is "$status $(grep -cE 'control_limit = none|decay_rounds = 0|projection = 0$' plain/tune.conf)" "0 3" "but not beside the user's own loss and decay"
-run tune --out solver --prepare --set solver.kind=euler
-like "$(variate solver)" ' 0$' "a solver of the user's keeps its steps"
-run tune --out method --prepare --set run.main.method=control
-like "$(variate method)" ' 0$' "and so does another method"
 # shellcheck disable=SC2031 # the value from before that subshell is meant
 if [ -d "${ORW_DATA:-$ORW_ROOT/data}/models/siglip-base" ]; then
     score() { "$orw" tune ./model --text "a photo of an animal" --prepare "$@" > log 2>&1 && sed -n 's/^clip.score = //p; s/^clip.against.*/rivals/p' "$2/tune.conf" | xargs; }
