@@ -40,6 +40,7 @@ for out_folder in new old; do
     cp -r $out_folder longer-$out_folder
     run tune --out longer-$out_folder --calls 70 --control
     like "$status $out$err" 'goes on at round 2' "$out_folder: a larger budget continues it"
+    like "$err" '^cost: .*spent already' "$out_folder: and its cost is that of the whole run"
     is "$(keys "$changed finetune.solver_steps" $out_folder --set finetune.batch=16 --set finetune.warmup=5 --set solver.kind=euler)" "16 3 5 0" "$out_folder: options override"
     is "$(keys "$changed finetune.solver_steps finetune.rounds" $out_folder)" "8 3 none none 2" "$out_folder: and give way to the folder's defaults again"
 done
