@@ -1,9 +1,9 @@
 #!/usr/bin/env python3
-"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise. A case takes about 30 core-minutes on a Zen 3.
+"""What `orw tune ddpm-cifar10` makes of a reward, with no settings, on fresh noise.
 
 Appends a line to TABLE for each case and seed that it lacks, so any machine can continue it. Measures that the case lacks are nan.
 CASE-control is the run that `--control` adds, whose weights go to random samples. CASE-long continues a copy to four times the calls.
-It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` and --flow need diffusers too.
+It needs NumPy and the models ddpm-cifar10, dinov2-small and siglip-base. `pipeline_gain` needs diffusers too, and --flow also the package orw.
 OUT keeps the samples as CASE-SEED-COUNT.npy, for `orw grid` and `orw distance`.
 
   minutes          CPU time of `orw tune`, on the machine of that line
@@ -130,7 +130,7 @@ def main() -> None:
     parser.add_argument("--count", type=int, default=256, help="samples of each model; diffusers draws a quarter as many")
     parser.add_argument("--flow", dest="model", action="store_const", const=HERE / "ddpm_flow.py", default=BASE,
                         help="run the model in PyTorch, with the defaults for large networks; give another OUT and TABLE")
-    parser.add_argument("--options", type=shlex.split, default=[], help="for `orw tune`, as in --options='--best-of 32'; likewise")
+    parser.add_argument("--options", type=shlex.split, default=[], help="for `orw tune`, as in --options='--best-of 32'; give another OUT and TABLE")
     args = parser.parse_args()
     args.out.mkdir(parents=True, exist_ok=True)
     header = "\t".join(["# case", "seed", "count", *COLUMNS]) + "\n"

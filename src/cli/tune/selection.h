@@ -25,8 +25,9 @@ void orw_tune_selection_clear(tune_selection *selection);
  * the number of different samples. */
 orw_status orw_tune_write_selected(const tune_run *run, const tune_selection *selection, const char *selected,
                                    const char *tuned);
-/* The summary's line on the variance of the last evaluation in the run `folder`, and its lines on selection. */
+/* The summary's line on the variance of the last evaluation in the run `folder`. */
 orw_status orw_tune_print_diversity(FILE *to, const char *name, const char *whose, const char *folder);
+/* The summary's lines on selection. */
 orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, const tune_run *run);
 int orw_tune_best_of(const tune_settings *settings); /* the target's N; 0: none */
 
