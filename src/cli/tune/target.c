@@ -71,6 +71,18 @@ static orw_status keep_base_rounds(const orw_dictionary *given, orw_dictionary *
     return orw_dictionary_set(keys, "weight.base_samples", "%d", MAX(samples / usual, 1) * batch);
 }
 
+/* About the share alpha of the samples stays the base model's, and the best of N loses only 1 / (N + 1) of its
+ * comparisons. So the defaults' alpha would stop a run short of a higher target, and of the highest reward. */
+static orw_status limit_alpha(const orw_dictionary *given, orw_dictionary *keys) {
+    const double most = 2.4; /* alpha times N, as in tune-diffusion.conf; a third of it only costs digits variance */
+    double usual = 0, asked = 0, alpha = 0;
+    ORW_CALL(orw_dictionary_real(keys, "weight.best_of", 0, &usual));
+    ORW_CALL(orw_dictionary_real(given, "weight.best_of", usual, &asked));
+    ORW_CALL(orw_dictionary_real(keys, "run.main.alpha", 0, &alpha));
+    if (asked > 0 && (asked <= usual || alpha * asked <= most)) return ORW_OK;
+    return orw_dictionary_set(keys, "run.main.alpha", "%.2g", asked > 0 ? most / asked : 0);
+}
+
 orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary *given, tune_settings *settings) {
     orw_dictionary *keys = settings->keys;
     const bool wanted = is_positive(given, "weight.best_of"), usual = is_positive(keys, "weight.best_of");
@@ -84,6 +96,7 @@ orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary
                          "--best-of: found 1, which is the base model; expected 2 or more, or 0 for no limit");
     if (orw_dictionary_get(keys, "weight.base_ess") && has_other_loss(given, keys))
         ORW_CALL(orw_dictionary_set(keys, "weight.base_ess", "0"));
+    if (usual && !has_other_weights(given)) ORW_CALL(limit_alpha(given, keys));
     if (wanted && !usual && !orw_dictionary_get(keys, "weight.base_samples")) ORW_CALL(add_target(keys));
     if (!wanted && usual && (orw_dictionary_get(given, "weight.best_of") || has_other_weights(given)))
         ORW_CALL(lift_target(given, keys));
