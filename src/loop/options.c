@@ -58,7 +58,8 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_FINETUNE},
     {"weight.base_samples", ORW_INT, "samples", "1024", 0, 1e6, NULL,
      "under weight.best_of: the first rounds draw from the base model until F has this many samples, and at least "
-     "weight.best_of for each prompt. They are learnt from like any others",
+     "weight.best_of for each prompt, as far as a quarter of finetune.decay_rounds allows. They are learnt from like "
+     "any others",
      ORW_STAGE_FINETUNE},
     {"weight.base_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
      "under weight.best_of: the least effective sample size, as a share of the batch, in rounds that draw from the "

@@ -55,10 +55,13 @@ static int prompt_of(const orw_finetune_state *state, const orw_batch *batch, in
     return (batch->turn + i) % prompts_of(state);
 }
 
-/* With fewer than N samples of a prompt, not even the best of them would meet the target. */
+/* With fewer than N samples of a prompt, not even the best of them would meet the target. But a run that spent its
+ * learning rate on the base model's samples would gain less for a larger N. */
 static bool is_short_of_samples(const orw_finetune_state *state) {
-    const double asked = state->settings.weight.base_samples;
-    return (double)state->base_rewards->rows < fmax(asked, (double)state->settings.weight.best_of * prompts_of(state));
+    const orw_loop_settings *settings = &state->settings;
+    const double wanted = (double)settings->weight.best_of * prompts_of(state);
+    const double most = settings->decay_rounds ? 0.25 * settings->decay_rounds * state->batch->plan.batch : wanted;
+    return (double)state->base_rewards->rows < fmax(settings->weight.base_samples, fmin(wanted, most));
 }
 
 /* Over `count` rounds, the last of which is `skipped` before the newest. */

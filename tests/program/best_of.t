@@ -21,6 +21,10 @@ is "$(column whole metrics reward_mean | cut -d ' ' -f 1-3)" "$(column whole met
 is "$(column whole base_rewards round | wc -w) $(column whole metrics samples_scored | cut -d ' ' -f 5)" "60 100" "which gives F without a further call"
 is "$(column whole metrics effective_sample_size orw-tau0)" "20 20 20 20 20" "the control has no reward"
 
+base_count() { tune --out "$@" --set weight.best_of=70 > log 2>&1 && column "$1" base_rewards round | wc -w; }
+is "$(base_count large) $(base_count short --set finetune.decay_rounds=8 --set weight.base_samples=20)" "80 40" \
+    "F gets N samples, unless they take more than a quarter of the decay"
+
 run tune --out scaled --set 'reward=1e-9*brightness'
 is "$(policy scaled)" "$(policy whole)" "the reward's scale changes no bit"
 
