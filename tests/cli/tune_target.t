@@ -27,6 +27,7 @@ is "$(keys "$sizes" digits brightness --set evaluate.count=25)" "32 1" "and an o
 alpha_of() { keys alpha "$ORW_ROOT/tests/diffusion/noise" brightness "$@"; }
 is "$(alpha_of) $(alpha_of --best-of 4) $(alpha_of --best-of 40) $(alpha_of --best-of 0)" "0.15 0.15 0.06 0" "a diffusion model's alpha falls as N rises"
 is "$(alpha_of --best-of 40 --alpha 0.3) $(alpha_of --best-of 0 --set weight.tau=2)" "0.3 0.15" "but not under the user's own alpha or weights"
+is "$(alpha_of --best-of 0 --set finetune.target_distance=0.3)" 0.15 "nor where a distance adapts it"
 is "$(keys alpha digits-latent brightness --best-of 40) $(keys alpha digits-latent brightness --best-of 120)" "0.05 0.02" "a smaller alpha falls later"
 fails 'best-of.*base model' "the best of one is no target" "$orw" tune digits-latent brightness --best-of 1 --out refused
 fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/beams.csv" brightness --best-of 8 --out refused
