@@ -51,7 +51,7 @@ like "$out" 'distance to real digits.*: 0\.[0-9]* selected, 0\.[0-9]* tuned' "an
 short --out thin --minimise --best-of 30 --set behaviour.ema=0.9
 is "$(grep -c '^diversity.* [0-4][0-9]% ' tap.out) $(grep -c collapse tap.out)" "1 0" "thin digits vary little, and so do selected ones" || tap_show stdout "$out"
 short --out alike --minimise --best-of 0 --alpha 0 --set behaviour.ema=0.5 --set weight.control_variate=0 --set finetune.rounds=16
-like "$out" 'Less than half of .* variance.*mode collapse' "a run that collapses is told so, also without a target"
+like "$out" 'Less than half of .* variance.*mode collapse.*--best-of 16' "a run that collapses is told so, also without a target"
 like "$out" 'too few base samples are as good' "and that it is beyond selection"
 
 if has_python h5py; then
@@ -66,7 +66,7 @@ def variances(path):
 print(*(f"{share:.0%}" for share in variances(sys.argv[2]) / variances(sys.argv[1])))
 END
 )
-    like "$out" "have ${shares% *} of the base model's variance within a class" "diversity is measured within classes, where all samples have ${shares#* }"
+    like "$out" "have ${shares% *} of the base model's pixel variance within a class" "diversity is measured within classes, where all samples have ${shares#* }"
 else
     skip "no h5py"
 fi

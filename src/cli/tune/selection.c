@@ -168,8 +168,8 @@ orw_status orw_tune_print_diversity(FILE *to, const char *name, const char *whos
     ORW_CALL(read_evaluation(folder, &own));
     const double share = variance_of(&own, NULL) / variance_of(&base, NULL);
     if (isfinite(share))
-        fprintf(to, "%-15s%s samples have %.0f%% of the base model's variance%s\n", name, whose, 100 * share,
-                base.grouped ? " within a class or prompt" : "");
+        fprintf(to, "%-15s%s samples have %.0f%% of the base model's %svariance%s\n", name, whose, 100 * share,
+                base.arrays ? "" : "pixel ", base.grouped ? " within a class or prompt" : "");
     return ORW_OK;
 }
 
@@ -236,19 +236,18 @@ orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, con
             found.at_least ? "at least " : "", found.best_of < 9.95, found.best_of,
             asked ? ORW_FORMAT("; --best-of was %d", asked) : "");
     if (isfinite(found.variance))
-        fprintf(
-            to,
-            "%-15sselecting those, without tuning, leaves %.0f%% of the base model's variance (about %.0f samples)\n",
-            "", 100 * found.variance, found.effective);
+        fprintf(to,
+                "%-15sselecting the best of so many, without tuning, leaves %.0f%% of the base model's variance (from "
+                "about %.0f samples)\n",
+                "", 100 * found.variance, found.effective);
     else
         fprintf(to,
                 "%-15stoo few base samples are as good, so there is no comparison; look at the tuned ones for flaws\n",
                 "");
     if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
     if (found.collapsed)
-        fprintf(
-            to,
-            "%-15sLess than half of %s variance is left. Look for mode collapse, and ask for less with --best-of.\n",
-            "", isfinite(found.variance) ? "selection's" : "the base model's");
+        fprintf(to, "%-15sLess than half of %s variance is left. Look for mode collapse, and %s.\n", "",
+                isfinite(found.variance) ? "selection's" : "the base model's",
+                asked ? "try a smaller --best-of" : "try --best-of 16");
     return ORW_OK;
 }
