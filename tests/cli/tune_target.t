@@ -51,7 +51,7 @@ like "$out" 'distance to real digits.*: 0\.[0-9]* selected, 0\.[0-9]* tuned' "an
 short --out thin --minimise --best-of 30 --set behaviour.ema=0.9
 is "$(grep -c '^diversity.* [0-4][0-9]% ' tap.out) $(grep -c collapse tap.out)" "1 0" "thin digits vary little, and so do selected ones" || tap_show stdout "$out"
 short --out alike --minimise --best-of 0 --alpha 0 --set behaviour.ema=0.5 --set weight.control_variate=0 --set finetune.rounds=16
-like "$out" 'Less than half of .* variance.*mode collapse.*--best-of 16' "a run that collapses is told so, also without a target"
+like "$out" 'Less than half of .* variance.*mode collapse.*set a target' "a run that collapses is told so, also without a target"
 like "$out" 'too few base samples are as good' "and that it is beyond selection"
 
 if has_python h5py; then
