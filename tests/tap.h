@@ -9,6 +9,7 @@
 
 static int tap_count, tap_failed;
 static bool tap_silent;
+[[maybe_unused]] static bool tap_condition;
 
 /* Ranks other than 0 call tap_speak(false): their checks are not printed, yet fail the program. */
 static inline void tap_speak(bool speak) {
@@ -29,7 +30,8 @@ __attribute__((format(printf, 4, 5))) static inline bool tap_ok(bool good, const
     fflush(stdout);
     return good;
 }
-#define ok(condition, ...) tap_ok((condition), __FILE__, __LINE__, __VA_ARGS__)
+/* The condition is evaluated first, so the message may show what it has computed. */
+#define ok(condition, ...) (tap_condition = (condition), tap_ok(tap_condition, __FILE__, __LINE__, __VA_ARGS__))
 
 static inline void diag(const char *format, ...) __attribute__((format(printf, 1, 2)));
 static inline void diag(const char *format, ...) {

@@ -87,8 +87,8 @@ static void test_tau(fixture *self) {
            -1 / w.mean_log[0]);
         ok(fabs(w.win_rate - *from / (*from + 1)) < 0.003 && w.short_share == 0, "the win rate is %g", w.win_rate);
     }
-    const bool at_target = weigh(self, smooth, 1, N, 0.01, &w) == ORW_OK;
-    ok(at_target && w.share > 0.95, "at the target, weights are nearly equal: %g", w.share);
+    ok(weigh(self, smooth, 1, N, 0.01, &w) == ORW_OK && w.share > 0.95, "at the target, weights are nearly equal: %g",
+       w.share);
     ok(weigh(self, smooth, 1, 256, 0.5, &w) == ORW_OK && w.tau < 1 && w.short_share == 0 && w.weight[0] > 1,
        "a round far beyond the target is pulled back, and is not short of it");
     ok(weigh(self, smooth, 1, 1, 0.5, &w) == ORW_OK && fabs(w.share - 0.5) < 1e-4 && w.short_share == 1,
@@ -113,8 +113,7 @@ static void test_rewards(fixture *self) {
     for (int p = 0; p < 2; p++) ok(fabs(w.mean_log[p] + 1.0 / N) < 0.005, "each to its own target: %g", w.mean_log[p]);
     ok(weigh(self, passes, 1, 1, 0.5, &w) == ORW_OK && w.weight[0] < 1e-4 && w.weight[BATCH / 2] == w.weight[BATCH - 1],
        "samples that tie at the top share the weight");
-    const bool made = weigh(self, passes_rarely, 1, N, 0.5, &w) == ORW_OK;
-    ok(made && w.weight[0] < 0.05,
+    ok(weigh(self, passes_rarely, 1, N, 0.5, &w) == ORW_OK && w.weight[0] < 0.05,
        "a rare pass is pursued beyond selection's 56%%, since failures tie with most base samples: %g", w.weight[0]);
     ok(weigh(self, fails_low, 1, 8, 0.5, &w) == ORW_OK && w.weight[0] < 0.01 && w.weight[BATCH - 1] > 1,
        "a failure ranks last, whatever stands for it");
@@ -127,8 +126,7 @@ static double sparse(int prompt, double quantile) {
 
 static void test_first_success(fixture *self) {
     weighed w = {0};
-    const bool made = weigh(self, sparse, 1, 4, 0.3, &w) == ORW_OK;
-    ok(made && w.weight[BATCH - 1] > 10 * w.weight[0] && w.weight[0] > 0,
+    ok(weigh(self, sparse, 1, 4, 0.3, &w) == ORW_OK && w.weight[BATCH - 1] > 10 * w.weight[0] && w.weight[0] > 0,
        "the first success of a reward that the base model never met stands out: %g", w.weight[BATCH - 1]);
 }
 
