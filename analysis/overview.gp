@@ -1,7 +1,7 @@
 # overview.gp - README's picture, from the samples of one seed per setting: gnuplot analysis/overview.gp, in the source tree.
 # examples/green has the first 36 evaluation samples before and after `orw tune` on ddpm-cifar10, with the reward
 # scripts/dev/tuning/picture_rewards.py:green and the seed 4005.
-# examples/trucks has those of `orw tune ddpm-cifar10 --text "a photo of a truck" --seed 4004`.
+# examples/trucks has those of `orw tune ddpm-cifar10 --text "a photo of a truck" --seed 4003`.
 set encoding utf8
 set terminal pngcairo size 1000, 590 font "DejaVu Sans,12"
 set output "examples/overview.png"

@@ -248,6 +248,6 @@ orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, con
     if (found.collapsed)
         fprintf(to, "%-15sLess than half of %s variance is left. Look for mode collapse, and %s.\n", "",
                 isfinite(found.variance) ? "selection's" : "the base model's",
-                asked ? "try a smaller --best-of" : "set a target with --best-of");
+                asked ? "try a smaller --best-of" : "raise --alpha or set a target with --best-of");
     return ORW_OK;
 }

@@ -96,9 +96,10 @@ orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary
                          "--best-of: found 1, which is the base model; expected 2 or more, or 0 for no limit");
     if (orw_dictionary_get(keys, "weight.base_ess") && has_other_loss(given, keys))
         ORW_CALL(orw_dictionary_set(keys, "weight.base_ess", "0"));
-    const bool adapts_alpha = is_positive(given, "finetune.target_distance");
-    if (usual && !has_other_weights(given) && !adapts_alpha) ORW_CALL(limit_alpha(given, keys));
     if (wanted && !usual && !orw_dictionary_get(keys, "weight.base_samples")) ORW_CALL(add_target(keys));
+    const bool adapts = is_positive(given, "finetune.target_distance") || is_positive(keys, "finetune.target_distance");
+    if (orw_dictionary_get(given, "weight.best_of") && !settings->table && !has_other_weights(given) && !adapts)
+        ORW_CALL(limit_alpha(given, keys));
     if (!wanted && usual && (orw_dictionary_get(given, "weight.best_of") || has_other_weights(given)))
         ORW_CALL(lift_target(given, keys));
     if (!wanted && orw_dictionary_get(given, "weight.tau") && orw_dictionary_get(keys, "weight.target_ess"))
