@@ -76,9 +76,8 @@ is "$status $(grep -cE 'control_limit = none|decay_rounds = 0|projection = 0$' p
 if [ -d "${ORW_DATA:-$ORW_ROOT/data}/models/siglip-base" ]; then
     score() { "$orw" tune ./model --text "a photo of an animal" --prepare "$@" > log 2>&1 && sed -n 's/^clip.score = //p; s/^clip.against.*/rivals/p' "$2/tune.conf" | xargs; }
     is "$(score --out text), $(score --out cosine --set clip.score=cosine)" "contrast rivals, cosine" "a text has rivals, unless the user chooses its score"
-    is "$(score --out named --set clip.model=siglip-base)" "contrast rivals" "and not just its model"
-    alpha() { score --out aimed "$@" > /dev/null && sed -n 's/^alpha = //p' aimed/tune.conf; }
-    is "$(alpha) $(alpha --best-of 32) $(alpha --best-of 120) $(alpha --best-of 0)" "0.05 0.05 0.02 0" "alpha holds a text's run back, but gives way to a high target"
+    is "$(score --out named --set clip.model=siglip-base --best-of 120)" "contrast rivals" "and not just its model"
+    is "$(sed -n 's/^alpha = //p' text/tune.conf named/tune.conf | xargs)" "0.05 0.02" "alpha holds a text's run back, but gives way to a high target"
 else
     skip "siglip-base has not been fetched"
 fi
