@@ -59,8 +59,9 @@ if [ -d "$fetched/dinov2-small" ] && [ -d "$fetched/siglip-base" ]; then
     # shellcheck disable=SC2086
     run tune own brightness --out good $small
     is "$(grep -c '^quality.*your pictures' tap.out) $(grep -c poorly tap.out)" "1 0" "but not of a model that drew them" || tap_show stdout "$out"
-    tune photos --text "a photo of a bird" --prepare --out text > log 2>&1
+    tune photos --text "a photo of a bird" --prepare --out text --best-of 0 > log 2>&1
     is "$(value text pretrain.start) $(value text clip.score)" "ddpm-cifar10 contrast" "a text gets its own defaults"
+    is "$(value text alpha)" 0 "and --best-of 0 lifts their alpha"
 else
     skip "siglip-base has not been fetched"
 fi
