@@ -8,13 +8,16 @@
 
 enum { COUNT = 6 << 20 }; /* 48 MiB */
 
-/* This process's share of the memory that is mapped into it, in KiB: what three have in common counts a third. */
+/* This process's share of its writable memory, in KiB: what three have in common counts a third.
+ * Its share of the libraries' code is left out, because that changes whenever another program starts or ends. */
 static double proportional(void) {
-    char line[256];
+    char line[256], rights[5] = "";
     long kib = 0, more;
-    FILE *file = fopen("/proc/self/smaps_rollup", "r");
-    while (file && fgets(line, sizeof line, file))
-        if (sscanf(line, "Pss: %ld kB", &more) == 1) kib = more;
+    FILE *file = fopen("/proc/self/smaps", "r");
+    while (file && fgets(line, sizeof line, file)) {
+        if (sscanf(line, "%*x-%*x %4s", rights) == 1) continue;
+        if (rights[1] == 'w' && sscanf(line, "Pss: %ld kB", &more) == 1) kib += more;
+    }
     if (file) fclose(file);
     return (double)kib;
 }
