@@ -62,32 +62,27 @@ static void clear_seen(seen *images) {
     free(images->census);
 }
 
-/* class_of[count] of x[count, D], at most BATCH; probability[BATCH, classes] is room. */
-static orw_status name_classes(const observer *self, int count, const float *x, float *probability, int *class_of) {
-    if (self->answers) {
-        orw_reading said[BATCH];
-        ORW_CALL(orw_detector_read(self->judge.network, self->judge.values, self->tape, count, x, NULL, said));
-        for (int i = 0; i < count; i++)
-            class_of[i] = (said[i].axis * self->answers + said[i].first) * self->answers + said[i].second;
-        return ORW_OK;
-    }
-    ORW_CALL(orw_classify(self->judge.network, self->judge.values, self->tape, count, x, probability));
-    for (int i = 0; i < count; i++) {
-        const float *p = probability + i * self->classes;
-        class_of[i] = 0;
-        for (int c = 1; c < self->classes; c++) class_of[i] = p[c] > p[class_of[i]] ? c : class_of[i];
-    }
+/* class_of[count] of the images from `first` on, at most BATCH. */
+static orw_status read_scenes(const observer *self, const orw_dataset *data, int first, int count, int *class_of) {
+    ORW_LOCAL(orw_free) float *x = malloc(BATCH * self->D * sizeof *x);
+    orw_reading said[BATCH];
+    if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d images", BATCH);
+    for (int i = 0; i < count; i++) orw_dataset_image(data, first + i, false, x + (size_t)i * self->D);
+    ORW_CALL(orw_detector_read(self->judge.network, self->judge.values, self->tape, count, x, NULL, said));
+    for (int i = 0; i < count; i++)
+        class_of[i] = (said[i].axis * self->answers + said[i].first) * self->answers + said[i].second;
     return ORW_OK;
 }
 
+/* A classifier needs only the features, which `images` has. */
 static orw_status classify(const observer *self, const orw_dataset *data, seen *images) {
-    const size_t outputs = (size_t)orw_network_outputs(self->judge.network);
-    ORW_LOCAL(orw_free) float *x = malloc(BATCH * (self->D + outputs) * sizeof *x);
-    if (!x) return orw_error(ORW_ERR_SYSTEM, "no memory for %d images", BATCH);
     for (int done = 0; done < data->count; done += BATCH) {
         const int batch = data->count - done < BATCH ? data->count - done : BATCH;
-        for (int i = 0; i < batch; i++) orw_dataset_image(data, done + i, false, x + (size_t)i * self->D);
-        ORW_CALL(name_classes(self, batch, x, x + BATCH * self->D, images->class_of + done));
+        const float *features = images->features + (size_t)done * (size_t)self->width;
+        int *class_of = images->class_of + done;
+        ORW_CALL(self->answers ? read_scenes(self, data, done, batch, class_of)
+                               : orw_classifier_choose(self->judge.network, self->tape, self->judge.values, batch,
+                                                       features, class_of));
     }
     for (int i = 0; i < data->count; i++) images->census[images->class_of[i]]++;
     return ORW_OK;
