@@ -47,7 +47,8 @@ reached=$(sed -n 's/^selection.* best of \([0-9.]*\) base samples; --best-of was
 is "$(awk -v w="$wins" -v n="$reached" 'BEGIN { print ((100 * n / (n + 1) - w) ^ 2 < 2), (n > 2 && n < 4.5) }')" "1 1" \
     "the summary names the N of its win rate, $reached, which is near the target"
 like "$out" 'without tuning, leaves 1[01][0-9]% of the base' "bold digits that are selected vary more than the base model's"
-like "$out" 'distance to real digits.*: 0\.[0-9]* selected, 0\.[0-9]* tuned' "and the judge sees them too"
+distances=$(sed -En 's/.*distance to real digits.* ([0-9.]+) (before|selected), ([0-9.]+) (after|tuned)$/\1 \3/p' tap.out | xargs)
+is "$(echo "$distances" | awk '{ print NF, ($3 > $1 + 0.01), ($4 > $2 + 0.01) }')" "4 1 1" "the judge sees them too, and fewer samples are farther: $distances"
 
 short --out thin --minimise --best-of 30 --set behaviour.ema=0.9
 is "$(grep -c '^diversity.* [0-4][0-9]% ' tap.out) $(grep -c collapse tap.out)" "1 0" "thin digits vary little, and so do selected ones" || tap_show stdout "$out"

@@ -39,67 +39,70 @@ static const own_judge *find_own_judge(const char *model, const orw_samples *sam
     return NULL;
 }
 
-/* Of a command's table, which has a header, a row for the base model and one for the policy. */
-static bool read_column(const char *table, const char *name, double values[2]) {
-    const char *found = strstr(table, ORW_FORMAT("\t%s", name)), *header_end = strchr(table, '\n');
-    if (!found || !header_end || found > header_end) return false;
-    int column = 0;
-    for (const char *at = table; at <= found; at++) column += *at == '\t';
-    const char *at = header_end;
-    for (int row = 0; row < 2; row++) {
-        for (int c = 0; at && c < column; c++) at = strchr(at + 1, '\t');
-        if (!at) return false;
-        values[row] = strtod(at + 1, NULL);
-        at = strchr(at, '\n');
-    }
-    return isfinite(values[0]) && isfinite(values[1]);
-}
+/* One command judges all files, so that the judge and the real pictures are read once. Its table has a row for each. */
+enum { BEFORE, AFTER, SELECTED, TUNED, FILES }; /* SELECTED are of the base model, and TUNED are equally few */
 
 typedef struct judging {
-    const tune_run *run;
-    const char *before, *after;
+    tune_run *run;
+    const char *files[FILES]; /* the last two are NULL if too few samples are selected */
     char *table;
-    bool selected; /* `before` has selected samples of the base model */
 } judging;
 
-#define ASK(self, command, ...)                                                                                        \
-    orw_jobs_capture(                                                                                                  \
-        (const char *const[]){(self)->run->orw, command, (self)->before, (self)->after, __VA_ARGS__, NULL},            \
-        &(self)->table)
+#define ASK(self, ...)                                                                                                 \
+    orw_jobs_capture((const char *const[]){(self)->run->orw, __VA_ARGS__, (self)->files[BEFORE], (self)->files[AFTER], \
+                                           (self)->files[SELECTED], (self)->files[TUNED], NULL},                       \
+                     &(self)->table)
 
-static void tell_distance(const judging *self, const char *column, const char *to, char text[ORW_FORMATTED]) {
-    double distance[2];
-    if (!read_column(self->table, column, distance)) return;
-    if (self->selected)
-        orw_format(text, "on so few samples, the distance to %s is larger and rough: %.2f selected, %.2f tuned", to,
-                   distance[0], distance[1]);
-    else
-        orw_format(text,
-                   "the distance to %s is %.3f before, %.3f after\nit grows when samples get worse, and also when they "
-                   "become alike",
-                   to, distance[0], distance[1]);
+/* NaN for what the table lacks. */
+static void read_column(const char *table, const char *name, double values[FILES]) {
+    const char *found = strstr(table, ORW_FORMAT("\t%s", name)), *at = strchr(table, '\n');
+    int column = 0;
+    if (!found || !at || found > at) at = NULL;
+    for (const char *letter = table; at && letter <= found; letter++) column += *letter == '\t';
+    for (int row = 0; row < FILES; row++) {
+        for (int c = 0; at && c < column; c++) at = strchr(at + 1, '\t');
+        values[row] = at ? strtod(at + 1, NULL) : NAN;
+        if (at) at = strchr(at, '\n');
+    }
+}
+
+/* Returns the base model's distance, or NaN if nothing is told. */
+static double tell_distance(const judging *self, const char *column, const char *to) {
+    double distance[FILES];
+    read_column(self->table, column, distance);
+    if (!isfinite(distance[BEFORE] + distance[AFTER])) return NAN;
+    orw_format(self->run->quality,
+               "the distance to %s is %.3f before, %.3f after\nit grows when samples get worse, and also when they "
+               "become alike",
+               to, distance[BEFORE], distance[AFTER]);
+    if (isfinite(distance[SELECTED] + distance[TUNED]))
+        orw_format(self->run->selected_quality,
+                   "on so few samples, the distance to %s is larger and rough: %.2f selected, %.2f tuned", to,
+                   distance[SELECTED], distance[TUNED]);
+    return distance[BEFORE];
 }
 
 static double error_of_share(double share, int count) {
     return sqrt(share * (1 - share) / count);
 }
 
-static void tell_confidence(const judging *self, int count, char text[ORW_FORMATTED]) {
-    double sure[2], variety[2];
-    if (!read_column(self->table, "sure", sure) || !read_column(self->table, "variety", variety)) return;
-    if (self->selected)
-        orw_format(text, "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the selected ones", 100 * sure[0]);
-    else
-        orw_format(text,
-                   "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the pictures before, %.0f%% after\n"
-                   "standard errors %.0f and %.0f points; their diversity in its features is %.3f before, %.3f after",
-                   100 * sure[0], 100 * sure[1], 100 * error_of_share(sure[0], count),
-                   100 * error_of_share(sure[1], count), variety[0], variety[1]);
+static void tell_confidence(const judging *self, int count) {
+    double sure[FILES], variety[FILES];
+    read_column(self->table, "sure", sure);
+    read_column(self->table, "variety", variety);
+    if (!isfinite(sure[BEFORE] + sure[AFTER] + variety[BEFORE] + variety[AFTER])) return;
+    orw_format(self->run->quality,
+               "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the pictures before, %.0f%% after\n"
+               "standard errors %.0f and %.0f points; their diversity in its features is %.3f before, %.3f after",
+               100 * sure[BEFORE], 100 * sure[AFTER], 100 * error_of_share(sure[BEFORE], count),
+               100 * error_of_share(sure[AFTER], count), variety[BEFORE], variety[AFTER]);
+    if (isfinite(sure[SELECTED]))
+        orw_format(self->run->selected_quality,
+                   "DINOv2 confidently names a class of CIFAR-10 in %.0f%% of the selected ones", 100 * sure[SELECTED]);
 }
 
 /* The Frechet distance between so few pictures is mostly chance. */
-static int judge_folder(judging *self, const tune_settings *settings, const orw_samples *samples,
-                        char text[ORW_FORMATTED]) {
+static int judge_folder(judging *self, const tune_settings *settings, const orw_samples *samples) {
     const double poor = 0.15; /* for photographs; docs/judges.md has models on both sides */
     const char *data = orw_dictionary_get(settings->keys, "data.set");
     const int status = ASK(self, "distance", "--dataset", data, "--judge", ORW_JUDGE_MODEL, "--count",
@@ -108,17 +111,15 @@ static int judge_folder(judging *self, const tune_settings *settings, const orw_
                            ORW_FORMAT("data.size=%d", samples->height), "--set",
                            samples->channels == 1 ? "data.colour=grey" : "data.colour=rgb");
     if (status != 0) return status;
-    tell_distance(self, "kernel", "your pictures in DINOv2's features", text);
-    double distance[2];
-    if (!self->selected && settings->diffusion && read_column(self->table, "kernel", distance) && distance[0] > poor)
-        orw_append(text, ORW_FORMATTED,
+    if (tell_distance(self, "kernel", "your pictures in DINOv2's features") > poor && settings->diffusion)
+        orw_append(self->run->quality, ORW_FORMATTED,
                    "\nabove %g, the base model draws your pictures poorly; a larger pretrain.updates trains it longer",
                    poor);
     return 0;
 }
 
 /* Returns an exit status. */
-static int judge(judging *self, const tune_settings *settings, const orw_samples *samples, char text[ORW_FORMATTED]) {
+static int judge(judging *self, const tune_settings *settings, const orw_samples *samples) {
     const char *data = orw_dictionary_get(settings->keys, "data.set");
     const own_judge *own = find_own_judge(orw_dictionary_get(settings->keys, "base.init"), samples);
     char path[ORW_OUTPUT];
@@ -127,14 +128,14 @@ static int judge(judging *self, const tune_settings *settings, const orw_samples
     int status = 0;
     if (own) {
         if (many && (status = ASK(self, "alike", "--dataset", own->real, "--judge", own->judge)) == 0)
-            tell_distance(self, "alike", ORW_FORMAT("real %s of the same classes", own->noun), text);
+            tell_distance(self, "alike", ORW_FORMAT("real %s of the same classes", own->noun));
     } else if (has_dino && strncmp(data, "folder:", 7) == 0) {
-        if (samples->count >= FEWEST) status = judge_folder(self, settings, samples, text);
+        if (samples->count >= FEWEST) status = judge_folder(self, settings, samples);
     } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
         if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
         if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10", "--jobs", self->run->jobs, "--precision",
                                       self->run->precision)) == 0)
-            tell_confidence(self, samples->count, text);
+            tell_confidence(self, samples->count);
     }
     return status;
 }
@@ -153,16 +154,19 @@ double orw_tune_judging_seconds(const tune_settings *settings, const tune_run *r
     return settings->diffusion && count >= FEWEST ? 2 * count * each : 0;
 }
 
-/* The same judge on selection, where the first has said something and enough samples are selected. */
-static int judge_selection(const tune_settings *settings, const orw_samples *samples, tune_run *run) {
+/* With selection, if the run has a target and enough samples are selected. Returns an exit status. */
+static int judge_with_selection(judging self, const tune_settings *settings, const orw_samples *samples) {
     ORW_LOCAL(orw_tune_selection_clear) tune_selection selection = {0};
-    if (!*run->quality || orw_tune_best_of(settings) == 0) return 0;
-    int status = orw_cli_status(orw_tune_select(run, &selection));
-    if (status != 0 || selection.effective < FEWEST_SELECTED) return status;
-    const char *selected = ORW_FORMAT("%s/selected.npy", run->folder), *tuned = ORW_FORMAT("%s/tuned.npy", run->folder);
-    judging self = {run, ORW_FORMAT("npy:%s", selected), ORW_FORMAT("npy:%s", tuned), NULL, true};
-    status = orw_cli_status(orw_tune_write_selected(run, &selection, selected, tuned));
-    if (status == 0) status = judge(&self, settings, samples, run->selected_quality);
+    const char *folder = self.run->folder;
+    const char *selected = ORW_FORMAT("%s/selected.npy", folder), *tuned = ORW_FORMAT("%s/tuned.npy", folder);
+    const char *as_data[] = {ORW_FORMAT("npy:%s", selected), ORW_FORMAT("npy:%s", tuned)};
+    int status = orw_tune_best_of(settings) ? orw_cli_status(orw_tune_select(self.run, &selection)) : 0;
+    if (status == 0 && selection.effective >= FEWEST_SELECTED) {
+        status = orw_cli_status(orw_tune_write_selected(self.run, &selection, selected, tuned));
+        self.files[SELECTED] = as_data[0];
+        self.files[TUNED] = as_data[1];
+    }
+    if (status == 0) status = judge(&self, settings, samples);
     free(self.table);
     unlink(selected);
     unlink(tuned);
@@ -186,8 +190,8 @@ static orw_status read_blank_share(const char *path, double *share) {
 /* A judge's mean can hide them, if the other pictures get clearer. */
 static orw_status tell_blanks(const judging *self, char text[ORW_FORMATTED]) {
     double before = 0, after = 0;
-    ORW_CALL(read_blank_share(self->before, &before));
-    ORW_CALL(read_blank_share(self->after, &after));
+    ORW_CALL(read_blank_share(self->files[BEFORE], &before));
+    ORW_CALL(read_blank_share(self->files[AFTER], &after));
     if (rint(100 * after) > rint(100 * before))
         orw_append(text, ORW_FORMATTED, "%s%.0f%% of the pictures are nearly blank before, %.0f%% after",
                    *text ? "\n" : "", 100 * before, 100 * after);
@@ -195,16 +199,15 @@ static orw_status tell_blanks(const judging *self, char text[ORW_FORMATTED]) {
 }
 
 int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
-    judging self = {run, ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
-                    ORW_FORMAT("%s/samples/final.h5", run->folder), NULL, false};
+    const judging self = {.run = run,
+                          .files = {[BEFORE] = ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
+                                    [AFTER] = ORW_FORMAT("%s/samples/final.h5", run->folder)}};
     ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
     ORW_LOCAL(orw_samples_free_rows) orw_sheet *arrays = NULL;
-    int status = orw_cli_status(orw_samples_read_rows(self.after, &arrays));
+    int status = orw_cli_status(orw_samples_read_rows(self.files[AFTER], &arrays));
     if (status != 0 || arrays) return status; /* no judge knows them */
-    status = orw_cli_status(orw_samples_read(self.after, &samples));
-    if (status == 0) status = judge(&self, settings, &samples, run->quality);
-    free(self.table);
-    if (status == 0) status = judge_selection(settings, &samples, run);
+    status = orw_cli_status(orw_samples_read(self.files[AFTER], &samples));
+    if (status == 0) status = judge_with_selection(self, settings, &samples);
     if (status == ORW_EXIT_STOPPED) return status;
     if (status != 0) orw_warn("the pictures' quality could not be judged; the results do not depend on it");
     return orw_cli_status(tell_blanks(&self, run->quality));
