@@ -4,7 +4,7 @@
 #include <string.h>
 
 #include "base/local.h"
-#include "images.h"
+#include "judged.h"
 #include "metric/features.h"
 #include "metric/metric.h"
 #include "reward/reward.h"
@@ -130,8 +130,9 @@ static orw_status measure(const observer *self, const seen *real, const orw_data
     seen samples = {0};
     double apart = NAN;
     int images = 0;
-    ORW_CALL(orw_cli_images_read(path, false, options, &data));
-    orw_status status = look(self, path, data, &samples);
+    ORW_CALL(orw_cli_judged_read(path, options, &data));
+    orw_status status = orw_dataset_reshape(options, data);
+    if (status == ORW_OK) status = look(self, path, data, &samples);
     const orw_classified theirs = classified(self, real), ours = classified(self, &samples);
     if (status == ORW_OK) status = orw_frechet_to_alike(&theirs, &ours, &apart, &images);
     if (status == ORW_OK)

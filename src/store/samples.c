@@ -240,6 +240,7 @@ static orw_status read_samples(hid_t file, const char *path, orw_samples *sample
     if (!samples->pixels) return orw_error(ORW_ERR_SYSTEM, "out of memory reading %s", path);
     ORW_CALL(orw_h5_read(file, "images", H5T_NATIVE_UINT8, samples->pixels));
     ORW_CALL(read_scores(file, path, "reward", samples->count, &samples->reward));
+    ORW_CALL(read_scores(file, path, "unscored", samples->count, &samples->unscored));
     ORW_CALL(read_column(file, path, "weight", samples->count, &samples->weight));
     ORW_CALL(read_column(file, path, ORW_SAMPLES_CLASS, samples->count, &samples->class_of));
     return read_column(file, path, ORW_SAMPLES_PROMPT, samples->count, &samples->prompt);
@@ -258,6 +259,7 @@ void orw_samples_free(orw_samples *samples) {
     if (!samples) return;
     free(samples->pixels);
     free(samples->reward);
+    free(samples->unscored);
     free(samples->weight);
     free(samples->class_of);
     free(samples->prompt);

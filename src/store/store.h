@@ -108,7 +108,7 @@ orw_status orw_samples_write_lists(const orw_comm *comm, const orw_plan *plan, c
 typedef struct orw_samples {
     int count, height, width, channels;
     uint8_t *pixels;
-    double *reward; /* NULL where the file has none; likewise the others */
+    double *reward, *unscored; /* NULL where the file has none; likewise the others */
     float *weight, *class_of, *prompt;
 } orw_samples;
 orw_status orw_samples_read(const char *path, orw_samples *samples); /* free with orw_samples_free */

@@ -7,12 +7,12 @@
 
 #include "base/home.h"
 #include "base/named.h"
+#include "evaluation.h"
 #include "finish_cost.h"
 #include "metric/judge.h"
 #include "metric/metric.h"
 #include "program/driver.h"
 #include "selection.h"
-#include "store/store.h"
 
 enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128, FEWEST_SELECTED = 24 }; /* samples that say something */
 enum { MOST_FOR_DISTANCE = 64 };
@@ -132,6 +132,7 @@ static int judge(judging *self, const tune_settings *settings, const orw_samples
     } else if (has_dino && strncmp(data, "folder:", 7) == 0) {
         if (samples->count >= FEWEST) status = judge_folder(self, settings, samples);
     } else if (samples->count >= FEWEST && samples->height == 32 && samples->width == 32 && samples->channels == 3) {
+        self->files[TUNED] = NULL; /* a share does not depend on the number of samples */
         if (!has_dino) orw_log("after `orw fetch " ORW_JUDGE_MODEL "`, the same command also judges the pictures");
         if (has_dino && (status = ASK(self, "judge", "--probe", "cifar10", "--jobs", self->run->jobs, "--precision",
                                       self->run->precision)) == 0)
@@ -174,24 +175,23 @@ static int judge_with_selection(judging self, const tune_settings *settings, con
 }
 
 /* As the metric `blank` counts them by default. */
-static orw_status read_blank_share(const char *path, double *share) {
+static orw_status read_blank_share(const char *folder, double *share) {
     const double below = 0.1;
-    ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
-    ORW_CALL(orw_samples_read(path, &samples));
-    const size_t area = (size_t)samples.height * (size_t)samples.width, channels = (size_t)samples.channels;
-    const size_t size = (size_t)samples.count * area * channels;
+    ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation from = {0};
+    ORW_CALL(orw_tune_read_evaluation(folder, &from));
+    const size_t size = (size_t)from.count * from.D, channels = (size_t)from.pictures.channels;
     ORW_LOCAL(orw_free) float *x = calloc(size + 1, sizeof *x);
-    if (!x) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
-    for (size_t i = 0; i < size; i++) x[i] = (float)samples.pixels[i] / 127.5f - 1;
-    *share = orw_blank_share(x, samples.count, area, channels, below);
+    if (!x) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    for (size_t k = 0; k < size; k++) x[k] = orw_from_pixel(orw_tune_picture(&from, (int)(k / from.D))[k % from.D]);
+    *share = orw_blank_share(x, from.count, from.D / channels, channels, below);
     return ORW_OK;
 }
 
 /* A judge's mean can hide them, if the other pictures get clearer. */
-static orw_status tell_blanks(const judging *self, char text[ORW_FORMATTED]) {
+static orw_status tell_blanks(const char *folder, char text[ORW_FORMATTED]) {
     double before = 0, after = 0;
-    ORW_CALL(read_blank_share(self->files[BEFORE], &before));
-    ORW_CALL(read_blank_share(self->files[AFTER], &after));
+    ORW_CALL(read_blank_share(ORW_FORMAT("%s/../base", folder), &before));
+    ORW_CALL(read_blank_share(folder, &after));
     if (rint(100 * after) > rint(100 * before))
         orw_append(text, ORW_FORMATTED, "%s%.0f%% of the pictures are nearly blank before, %.0f%% after",
                    *text ? "\n" : "", 100 * before, 100 * after);
@@ -202,13 +202,11 @@ int orw_tune_judge_quality(const tune_settings *settings, tune_run *run) {
     const judging self = {.run = run,
                           .files = {[BEFORE] = ORW_FORMAT("%s/../base/samples/final.h5", run->folder),
                                     [AFTER] = ORW_FORMAT("%s/samples/final.h5", run->folder)}};
-    ORW_LOCAL(orw_samples_free) orw_samples samples = {0};
-    ORW_LOCAL(orw_samples_free_rows) orw_sheet *arrays = NULL;
-    int status = orw_cli_status(orw_samples_read_rows(self.files[AFTER], &arrays));
-    if (status != 0 || arrays) return status; /* no judge knows them */
-    status = orw_cli_status(orw_samples_read(self.files[AFTER], &samples));
-    if (status == 0) status = judge_with_selection(self, settings, &samples);
+    ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation tuned = {0};
+    int status = orw_cli_status(orw_tune_read_evaluation(run->folder, &tuned));
+    if (status != 0 || tuned.arrays) return status; /* no judge knows them */
+    status = judge_with_selection(self, settings, &tuned.pictures);
     if (status == ORW_EXIT_STOPPED) return status;
     if (status != 0) orw_warn("the pictures' quality could not be judged; the results do not depend on it");
-    return orw_cli_status(tell_blanks(&self, run->quality));
+    return orw_cli_status(tell_blanks(run->folder, run->quality));
 }

@@ -1,86 +1,28 @@
 /* selection.c - the best of N base samples, estimated from the base model's evaluation without another reward call. */
 #include "selection.h"
 
-#include <gsl/gsl_sort_float.h>
 #include <math.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "data/data.h"
+#include "evaluation.h"
 #include "loop/evaluate.h"
-#include "store/store.h"
 #include "table/tabular.h"
 
 enum { FEWEST = 8 }; /* effective samples that give a variance */
 
-/* The last evaluation of a run: pictures or arrays. */
-typedef struct evaluation {
-    orw_samples pictures;
-    orw_sheet *arrays;
-    int count;
-    size_t D;
-    const double *reward; /* [count]; NULL: none */
-    const float *prompt;  /* [count], or the class; NULL: none */
-    size_t *order;        /* [count], by prompt */
-    bool grouped;         /* there are several prompts, with two samples or more on average */
-} evaluation;
-
-static void clear_evaluation(evaluation *self) {
-    orw_samples_free(&self->pictures);
-    orw_samples_free_rows(&self->arrays);
-    free(self->order);
-}
-
-static orw_status read_samples(const char *path, evaluation *self) {
-    const orw_samples *pictures = &self->pictures;
-    ORW_CALL(orw_samples_read_rows(path, &self->arrays));
-    if (self->arrays) {
-        self->count = self->arrays->count;
-        self->D = orw_columns_width(self->arrays->columns);
-        self->prompt = self->arrays->classes;
-        for (int i = 0; i < self->arrays->extras; i++)
-            if (strcmp(self->arrays->extra_names[i], "reward") == 0) self->reward = self->arrays->extra[i];
-        return ORW_OK;
-    }
-    ORW_CALL(orw_samples_read(path, &self->pictures));
-    self->count = pictures->count;
-    self->D = (size_t)pictures->height * (size_t)pictures->width * (size_t)pictures->channels;
-    self->prompt = pictures->prompt ? pictures->prompt : pictures->class_of;
-    self->reward = pictures->reward;
-    return ORW_OK;
-}
-
-/* In `order`, the place after the last sample with the prompt of the one at `first`. */
-static int end_of_group(const evaluation *of, int first) {
-    int end = first + 1;
-    while (end < of->count && of->prompt[of->order[end]] == of->prompt[of->order[first]]) end++;
-    return end;
-}
-
-static orw_status read_evaluation(const char *folder, evaluation *self) {
-    ORW_CALL(read_samples(ORW_FORMAT("%s/samples/final.h5", folder), self));
-    const size_t count = (size_t)self->count;
-    if (!(self->order = calloc(count + 1, sizeof *self->order))) return orw_error(ORW_ERR_SYSTEM, "out of memory");
-    for (size_t i = 0; i < count; i++) self->order[i] = i;
-    if (!self->prompt) return ORW_OK;
-    gsl_sort_float_index(self->order, self->prompt, 1, count);
-    int groups = 0;
-    for (int first = 0; first < self->count; first = end_of_group(self, first)) groups++;
-    self->grouped = groups > 1 && 2 * groups <= self->count;
-    return ORW_OK;
-}
-
-/* A sample among the base samples of its prompt that have a score. */
+/* A sample among the base samples of its prompt. */
 typedef struct rank {
     int below, equal, count;
 } rank;
 
-static rank rank_of(const evaluation *base, const evaluation *own, int i) {
+static rank rank_of(const tune_evaluation *base, tune_sample own) {
     rank found = {0};
-    for (int j = 0; j < base->count && isfinite(own->reward[i]); j++) {
-        if (!isfinite(base->reward[j]) || (base->prompt && own->prompt && base->prompt[j] != own->prompt[i])) continue;
-        found.below += base->reward[j] < own->reward[i];
-        found.equal += base->reward[j] == own->reward[i];
+    for (const tune_sample *other = base->samples; other < base->samples + base->count; other++) {
+        if (islessgreater(other->prompt, own.prompt) || isunordered(other->reward, own.reward)) continue;
+        found.below += other->reward < own.reward;
+        found.equal += other->reward == own.reward;
         found.count++;
     }
     return found;
@@ -91,19 +33,19 @@ static double wins_of(rank r) {
 }
 
 /* NaN: no sample can be compared. */
-static double win_rate(const evaluation *base, const evaluation *tuned) {
+static double win_rate(const tune_evaluation *base, const tune_evaluation *tuned) {
     double wins = 0, count = 0;
-    for (int i = 0; i < tuned->count && base->reward && tuned->reward; i++) {
-        const rank r = rank_of(base, tuned, i);
+    for (int i = 0; i < tuned->count; i++) {
+        const rank r = rank_of(base, tuned->samples[i]);
         if (r.count) wins += wins_of(r), count++;
     }
     return count > 0 ? wins / count : NAN;
 }
 
 orw_status orw_tune_win_rate(const char *other, const char *folder, double *wins) {
-    ORW_LOCAL(clear_evaluation) evaluation theirs = {0}, ours = {0};
-    ORW_CALL(read_evaluation(other, &theirs));
-    ORW_CALL(read_evaluation(folder, &ours));
+    ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation theirs = {0}, ours = {0};
+    ORW_CALL(orw_tune_read_evaluation(other, &theirs));
+    ORW_CALL(orw_tune_read_evaluation(folder, &ours));
     *wins = win_rate(&theirs, &ours);
     return ORW_OK;
 }
@@ -134,21 +76,22 @@ static void find_best_of(const rank *ranks, double wins, tune_selection *self) {
     self->best_of = low;
 }
 
-static double element_of(const evaluation *of, size_t i, size_t d) {
-    return of->arrays ? (double)of->arrays->rows[i * of->D + d] : (double)of->pictures.pixels[i * of->D + d];
+static double element_of(const tune_evaluation *of, int i, size_t d) {
+    const size_t at = of->samples[i].index * of->D + d;
+    return of->arrays ? (double)of->arrays->rows[at] : (double)of->pictures.pixels[at];
 }
 
 /* Summed over elements, and unbiased. It is pooled within the groups, whose differences would hide a model that draws
  * one picture for each. chance[count] has the sum 1; NULL: all are equal. */
-static double variance_of(const evaluation *of, const double *chance) {
+static double variance_of(const tune_evaluation *of, const double *chance) {
     double variance = 0, freedom = 1;
     for (int first = 0, end = 0; first < of->count; first = end) {
-        end = of->grouped ? end_of_group(of, first) : of->count;
+        end = of->grouped ? orw_tune_end_of_prompt(of, first) : of->count;
         for (size_t d = 0; d < of->D; d++) {
             double mass = 0, masses = 0, sum = 0, square = 0;
-            for (const size_t *i = of->order + first; i < of->order + end; i++) {
-                const double x = element_of(of, *i, d) - element_of(of, of->order[first], d);
-                const double weight = chance ? chance[*i] : 1.0 / of->count;
+            for (int i = first; i < end; i++) {
+                const double x = element_of(of, i, d) - element_of(of, first, d);
+                const double weight = chance ? chance[i] : 1.0 / of->count;
                 mass += weight;
                 masses += weight * weight;
                 sum += weight * x;
@@ -163,9 +106,9 @@ static double variance_of(const evaluation *of, const double *chance) {
 }
 
 orw_status orw_tune_print_diversity(FILE *to, const char *name, const char *whose, const char *folder) {
-    ORW_LOCAL(clear_evaluation) evaluation base = {0}, own = {0};
-    ORW_CALL(read_evaluation(ORW_FORMAT("%s/../base", folder), &base));
-    ORW_CALL(read_evaluation(folder, &own));
+    ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation base = {0}, own = {0};
+    ORW_CALL(orw_tune_read_evaluation(ORW_FORMAT("%s/../base", folder), &base));
+    ORW_CALL(orw_tune_read_evaluation(folder, &own));
     const double share = variance_of(&own, NULL) / variance_of(&base, NULL);
     if (isfinite(share))
         fprintf(to, "%-15s%s samples have %.0f%% of the base model's %svariance%s\n", name, whose, 100 * share,
@@ -174,17 +117,17 @@ orw_status orw_tune_print_diversity(FILE *to, const char *name, const char *whos
 }
 
 orw_status orw_tune_select(const tune_run *run, tune_selection *selection) {
-    ORW_LOCAL(clear_evaluation) evaluation base = {0}, tuned = {0};
+    ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation base = {0}, tuned = {0};
     *selection = (tune_selection){.variance = NAN};
-    ORW_CALL(read_evaluation(ORW_FORMAT("%s/../base", run->folder), &base));
-    ORW_CALL(read_evaluation(run->folder, &tuned));
+    ORW_CALL(orw_tune_read_evaluation(ORW_FORMAT("%s/../base", run->folder), &base));
+    ORW_CALL(orw_tune_read_evaluation(run->folder, &tuned));
     const double wins = win_rate(&base, &tuned);
     if (isnan(wins)) return ORW_OK;
     ORW_LOCAL(orw_free) rank *ranks = calloc((size_t)base.count, sizeof *ranks);
     selection->chance = calloc((size_t)base.count, sizeof *selection->chance);
     if (!ranks || !selection->chance) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     selection->count = base.count;
-    for (int i = 0; i < base.count; i++) ranks[i] = rank_of(&base, &base, i);
+    for (int i = 0; i < base.count; i++) ranks[i] = rank_of(&base, base.samples[i]);
     find_best_of(ranks, wins, selection);
     double squares = 0;
     for (int i = 0; i < base.count; i++) squares += selection->chance[i] * selection->chance[i];
@@ -201,25 +144,29 @@ void orw_tune_selection_clear(tune_selection *selection) {
     selection->chance = NULL;
 }
 
-/* Systematic resampling: sample i of the folder's evaluation stands there about count * chance[i] times. */
-static orw_status write_resampled(const char *folder, const tune_selection *selection, const char *path) {
-    ORW_LOCAL(clear_evaluation) evaluation from = {0};
-    ORW_CALL(read_evaluation(folder, &from));
+/* Systematic resampling: sample i of the folder's evaluation, counted from its end if `reversed`, stands there about
+ * count * chance[i] times. */
+static orw_status write_resampled(const char *folder, const tune_selection *selection, bool reversed,
+                                  const char *path) {
+    ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation from = {0};
+    ORW_CALL(orw_tune_read_evaluation(folder, &from));
     const orw_samples *pictures = &from.pictures;
     ORW_LOCAL(orw_free) uint8_t *pixels = malloc((size_t)selection->count * from.D);
     if (!pixels) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     double passed = selection->chance[0];
     for (int k = 0, i = 0; k < selection->count; k++) {
         while (passed < (k + 0.5) / selection->count && i + 1 < selection->count) passed += selection->chance[++i];
-        memcpy(pixels + (size_t)k * from.D, pictures->pixels + (size_t)(i % from.count) * from.D, from.D);
+        const int taken = reversed ? from.count - 1 - i % from.count : i;
+        memcpy(pixels + (size_t)k * from.D, orw_tune_picture(&from, taken), from.D);
     }
     return orw_npy_write(path, selection->count, pictures->height, pictures->width, pictures->channels, pixels);
 }
 
 orw_status orw_tune_write_selected(const tune_run *run, const tune_selection *selection, const char *selected,
                                    const char *tuned) {
-    ORW_CALL(write_resampled(ORW_FORMAT("%s/../base", run->folder), selection, selected));
-    return write_resampled(run->folder, selection, tuned);
+    ORW_CALL(write_resampled(ORW_FORMAT("%s/../base", run->folder), selection, false, selected));
+    /* Both evaluations have the same noise, so the same order would select the tuned samples too. */
+    return write_resampled(run->folder, selection, true, tuned);
 }
 
 int orw_tune_best_of(const tune_settings *settings) {

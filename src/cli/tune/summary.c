@@ -5,39 +5,35 @@
 #include <string.h>
 
 #include "../table.h"
+#include "evaluation.h"
 #include "selection.h"
-#include "store/store.h"
 
-/* The finite rewards of a samples file, in ascending order. */
+/* The scores of an evaluation, in ascending order. */
 typedef struct rewards {
     double *values;
     size_t count;
+    int ranked; /* with the samples that rank last for lack of a score */
 } rewards;
 
 static void free_rewards(rewards *self) {
     free(self->values);
 }
 
-static orw_status read_rewards(const char *path, rewards *into) {
-    ORW_LOCAL(orw_samples_free_rows) orw_sheet *sheet = NULL;
-    ORW_LOCAL(orw_samples_free) orw_samples images = {0};
-    ORW_CALL(orw_samples_read_rows(path, &sheet));
-    if (!sheet) ORW_CALL(orw_samples_read(path, &images));
-    const double *values = images.reward;
-    for (int i = 0; sheet && i < sheet->extras; i++)
-        if (strcmp(sheet->extra_names[i], "reward") == 0) values = sheet->extra[i];
-    const int count = sheet ? sheet->count : images.count;
-    into->values = calloc((size_t)count + 1, sizeof(double));
-    if (!into->values) return orw_error(ORW_ERR_SYSTEM, "%s: out of memory", path);
-    for (int i = 0; values && i < count; i++)
-        if (isfinite(values[i])) into->values[into->count++] = values[i];
+static orw_status read_rewards(const char *folder, rewards *into) {
+    ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation from = {0};
+    ORW_CALL(orw_tune_read_evaluation(folder, &from));
+    into->ranked = from.count;
+    into->values = calloc((size_t)from.count + 1, sizeof(double));
+    if (!into->values) return orw_error(ORW_ERR_SYSTEM, "out of memory");
+    for (int i = 0; i < from.count; i++)
+        if (isfinite(from.samples[i].reward)) into->values[into->count++] = from.samples[i].reward;
     gsl_sort(into->values, 1, into->count);
     return ORW_OK;
 }
 
 /* Is a win rate more than two standard errors above a half? */
 static bool beats_chance(double wins, const rewards *before, const rewards *after) {
-    const double m = (double)before->count, n = (double)after->count;
+    const double m = before->ranked, n = after->ranked;
     return wins >= 0.5 + 2 * sqrt((m + n + 1) / (12 * m * n));
 }
 
@@ -69,8 +65,8 @@ static orw_status print_win_rate(FILE *to, const tune_run *run, const rewards *b
     double wins;
     ORW_CALL(orw_tune_win_rate(ORW_FORMAT("%s/../base", run->folder), run->folder, &wins));
     if (isnan(wins)) return ORW_OK;
-    fprintf(to, "%-15sa tuned sample beats a base sample %.0f%% of the time (%zu samples; ties count half)\n",
-            "win rate", 100 * wins, after->count);
+    fprintf(to, "%-15sa tuned sample beats a base sample %.0f%% of the time (%d samples; ties count half)\n",
+            "win rate", 100 * wins, after->ranked);
     if (!beats_chance(wins, before, after))
         fprintf(to, "%-15sThe model has learnt nothing beyond chance. Try more --calls, or a smoother reward.\n", "");
     return ORW_OK;
@@ -147,7 +143,7 @@ static orw_status print_control(FILE *to, const tune_settings *settings, const t
     const char *limit = orw_dictionary_get(settings->keys, "weight.control_limit");
     const bool random = variate && atof(variate) >= 1 && !(limit && strcmp(limit, "local") == 0);
     ORW_LOCAL(free_rewards) rewards control = {0};
-    ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->control), &control));
+    ORW_CALL(read_rewards(run->control, &control));
     if (control.count == 0 || tuned->count == 0) {
         fprintf(to, "%-15s%zu samples got a score, on a budget of its own\n", "control", control.count);
         return ORW_OK;
@@ -167,8 +163,8 @@ static orw_status print_control(FILE *to, const tune_settings *settings, const t
 static orw_status print_comparison(FILE *to, const tune_request *request, const tune_settings *settings,
                                    const tune_run *run) {
     ORW_LOCAL(free_rewards) rewards before = {0}, after = {0};
-    ORW_CALL(read_rewards(ORW_FORMAT("%s/../base/samples/final.h5", run->folder), &before));
-    ORW_CALL(read_rewards(ORW_FORMAT("%s/samples/final.h5", run->folder), &after));
+    ORW_CALL(read_rewards(ORW_FORMAT("%s/../base", run->folder), &before));
+    ORW_CALL(read_rewards(run->folder, &after));
     const double sign = request->minimise ? -1 : 1;
     print_rewards(to, &before, &after, sign, settings->table);
     /* A search chooses its designs, so they are no random samples. */
