@@ -53,6 +53,14 @@ is "$(source=./other keys "$changed" old)" "12 none 2" "and so does another mode
 mkdir latent && cp "$ORW_ROOT/data/models/digits-latent.h5" latent/m.h5 && cp "$ORW_ROOT/data/models/digits.h5" m.h5
 is "$(source=latent/m.h5 keys solver.kind kinds) $(source=m.h5 keys solver.kind kinds)" "midpoint abm" "or another kind of model of the same name"
 
+source=latent/m.h5
+keys '' flow --set weight.normalise=mean > values
+as_of_0_5 flow
+held='weight.best_of finetune.target_distance alpha'
+is "$(keys "$held" flow), $(keys "$held" flow --alpha 0.3), $(keys "$held" flow --best-of 0), $(keys "$held" flow)" \
+    "none 0.32 0.1, none 0 0.3, 0 0 0, none 0.32 0.1" "an earlier version's latent flow keeps its distance, except under --alpha and --best-of"
+source=''
+
 keys '' given --seed 5 --calls 100 --set finetune.gain=7 > values
 as_of_0_5 given
 is "$(keys 'seed finetune.call_limit finetune.gain' given) $(grep -c 'finetune.gain = 7' log)" "1 none 7 1" \

@@ -30,6 +30,7 @@ is "$(alpha_of --best-of 40 --alpha 0.3) $(alpha_of --best-of 0 --set weight.tau
 is "$(alpha_of --best-of 0 --set finetune.target_distance=0.3)" 0.15 "nor where a distance adapts it"
 is "$(keys alpha digits-latent brightness --best-of 40) $(keys alpha digits-latent brightness --best-of 120)" "0.05 0.02" "a smaller alpha falls later"
 fails 'best-of.*base model' "the best of one is no target" "$orw" tune digits-latent brightness --best-of 1 --out refused
+fails 'tau.*best-of' "a tau would be ignored beside a target" "$orw" tune digits-latent brightness --best-of 8 --set weight.tau=2 --out refused
 fails 'best-of.*table' "a table has a search" "$orw" tune "$ORW_ROOT/examples/beams.csv" brightness --best-of 8 --out refused
 is "$(keys alpha "$ORW_ROOT/examples/beams.csv" "$ORW_ROOT/examples/beams.py" --best-of 0)" 0.3 "which has no target to lift"
 

@@ -77,8 +77,9 @@ static void tell_kept(const char *out, const orw_dictionary *kept, const orw_dic
         orw_log("%s keeps the settings that it was begun with%s; another --out gets today's defaults", out, list);
 }
 
-static orw_status write_record(const char *out, const orw_dictionary *defaults, tune_settings *settings) {
-    orw_format(settings->record, KIND "%s\n", settings->kind);
+static orw_status write_record(const char *out, const char *kind, const orw_dictionary *defaults,
+                               tune_settings *settings) {
+    orw_format(settings->record, KIND "%s\n", kind);
     for (int i = 0; i < orw_dictionary_size(defaults); i++) {
         const char *key, *value;
         orw_dictionary_at(defaults, i, &key, &value);
@@ -86,6 +87,12 @@ static orw_status write_record(const char *out, const orw_dictionary *defaults, 
     }
     if (strlen(settings->record) + 1 < sizeof settings->record) return ORW_OK;
     return orw_error(ORW_ERR_INPUT, "%s/tune.conf: found too long a value, expected it as an option instead", out);
+}
+
+/* The kind in a folder of 0.4.0 or 0.5.0. Its defaults have no target, so options that replace one do not change it. */
+static const char *earlier_kind(const char *kind, char text[ORW_FORMATTED]) {
+    const char *target = strstr(kind, TUNE_TARGET);
+    return orw_format(text, "%.*s in an earlier version", (int)(target ? (size_t)(target - kind) : strlen(kind)), kind);
 }
 
 orw_status orw_tune_take_defaults(const tune_request *request, const orw_dictionary *now, tune_folder *folder,
@@ -96,12 +103,14 @@ orw_status orw_tune_take_defaults(const tune_request *request, const orw_diction
     ORW_CALL(orw_dictionary_create(&todays));
     for (char *rest = ORW_FORMAT("%s", settings->kind), *name; (name = strsep(&rest, " "));)
         ORW_CALL(orw_tune_read_keys(ORW_FORMAT("%s/examples/%s.conf", orw_source_directory(), name), todays));
+    const char *earlier = earlier_kind(settings->kind, (char[ORW_FORMATTED]){""});
+    const bool is_earlier = !*folder->kind || strcmp(folder->kind, earlier) == 0;
     const bool begun =
-        orw_tune_is_begun(request, now, folder) && (!*folder->kind || strcmp(folder->kind, settings->kind) == 0);
+        orw_tune_is_begun(request, now, folder) && (is_earlier || strcmp(folder->kind, settings->kind) == 0);
     if (begun && !*folder->kind) ORW_CALL(orw_tune_migrate_defaults(todays, folder));
     if (begun) tell_kept(request->out, folder->defaults, todays, now);
     const orw_dictionary *defaults = begun ? folder->defaults : todays;
-    ORW_CALL(write_record(request->out, defaults, settings));
+    ORW_CALL(write_record(request->out, begun && is_earlier ? earlier : settings->kind, defaults, settings));
     ORW_CALL(orw_dictionary_add(settings->keys, defaults));
     return orw_dictionary_add(settings->keys, source);
 }

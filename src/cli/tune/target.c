@@ -39,19 +39,18 @@ static bool has_other_loss(const orw_dictionary *given, const orw_dictionary *de
 const char *orw_tune_kind_with_target(const char *kind, const orw_dictionary *given) {
     if (!orw_dictionary_get(given, "weight.best_of") && (has_other_weights(given) || has_other_loss(given, NULL)))
         return kind;
-    if (strcmp(kind, "tune-latent") == 0) return "tune-latent tune-target";
-    return strcmp(kind, "tune-folder") == 0 ? "tune-folder tune-target" : kind;
+    if (strcmp(kind, "tune-latent") == 0) return "tune-latent" TUNE_TARGET;
+    return strcmp(kind, "tune-folder") == 0 ? "tune-folder" TUNE_TARGET : kind;
 }
 
-/* For defaults that have no target. It takes the place of their distance, and F gets an eighth of their samples. */
+/* For defaults that have no target. F gets an eighth of their samples. */
 static orw_status add_target(orw_dictionary *keys) {
     int rounds = 0, batch = 0;
     ORW_CALL(orw_dictionary_int(keys, "finetune.rounds", 0, &rounds));
     ORW_CALL(orw_dictionary_int(keys, "finetune.batch", 0, &batch));
     ORW_CALL(orw_dictionary_set(keys, "weight.base_samples", "%d", MIN(1024, rounds * batch / 8)));
     ORW_CALL(orw_dictionary_set(keys, "weight.target_ess", "0.5"));
-    ORW_CALL(orw_dictionary_set(keys, "weight.control_limit", "clip"));
-    return orw_dictionary_set(keys, "finetune.target_distance", "0");
+    return orw_dictionary_set(keys, "weight.control_limit", "clip");
 }
 
 /* Without a target, the weights still must not depend on the reward's scale. */
@@ -94,11 +93,15 @@ orw_status orw_tune_set_target(const tune_request *request, const orw_dictionary
     if (request->best_of == 1)
         return orw_error(ORW_ERR_INPUT,
                          "--best-of: found 1, which is the base model; expected 2 or more, or 0 for no limit");
+    if (wanted && is_positive(given, "weight.tau"))
+        return orw_error(ORW_ERR_INPUT, "weight.tau: found with --best-of, which chooses tau; expected one of them");
     if (orw_dictionary_get(keys, "weight.base_ess") && has_other_loss(given, keys))
         ORW_CALL(orw_dictionary_set(keys, "weight.base_ess", "0"));
     if (wanted && !usual && !orw_dictionary_get(keys, "weight.base_samples")) ORW_CALL(add_target(keys));
-    const bool adapts = is_positive(given, "finetune.target_distance") || is_positive(keys, "finetune.target_distance");
-    if (orw_dictionary_get(given, "weight.best_of") && !settings->table && !has_other_weights(given) && !adapts)
+    const bool asked = orw_dictionary_get(given, "weight.best_of") && !settings->table;
+    /* N takes the place of the defaults' distance. */
+    if (asked) ORW_CALL(orw_dictionary_set(keys, "finetune.target_distance", "0"));
+    if (asked && !has_other_weights(given) && !is_positive(given, "finetune.target_distance"))
         ORW_CALL(limit_alpha(given, keys));
     if (!wanted && usual && (orw_dictionary_get(given, "weight.best_of") || has_other_weights(given)))
         ORW_CALL(lift_target(given, keys));

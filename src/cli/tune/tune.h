@@ -11,6 +11,7 @@
 #define TUNE_LOCK     ".tune.lock"                       /* in --out; orw.tune takes it too */
 #define TUNE_PIPELINE "pipeline"                         /* in --out: the folder for diffusers */
 #define TUNE_LORA     "pytorch_lora_weights.safetensors" /* in --out; load_lora_weights looks for this name */
+#define TUNE_TARGET   " tune-target"                     /* ends the kind of a latent flow, unless options replace it */
 #define TUNE_SUMMARY  "../../summary.txt"                /* from a run's folder */
 
 /* The command line. Texts that were not given are NULL. */
