@@ -66,7 +66,7 @@ def with_arguments(message: str) -> str:
     """Names the arguments of `tune` in place of the program's options."""
     message = re.sub(OWN_FILES, "", message)
     message = re.sub(r"--(keep-scores|allow-change|minimise|control)\b", lambda option: f"`{option[1].replace('-', '_')}=True`", message)
-    message = re.sub(r"--(out|calls|fix|drop|scores|alpha|seed|jobs)\b", r"`\1`", message)
+    message = re.sub(r"--(out|calls|fix|drop|scores|alpha|seed|jobs|best-of)\b", lambda option: f"`{option[1].replace('-', '_')}`", message)
     return re.sub(r"--(type|set)\b", lambda option: "`types`" if option[1] == "type" else "`settings`", message)
 
 

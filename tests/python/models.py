@@ -133,6 +133,7 @@ def reward(images):
         self.assertRaisesRegex(TypeError, "ndarray", orw.tune, np.zeros((3, 3)), len)
         self.assertRaisesRegex(orw.TuneError, "UNet2DModel", orw.tune, mock.Mock(), len)
         self.assertRaisesRegex(orw.TuneError, "`calls`.*at least", orw.tune, MODEL, "brightness", 1, quiet=True)
+        self.assertRaisesRegex(orw.TuneError, "`best_of`: found 1", orw.tune, MODEL, "brightness", best_of=1, quiet=True)
         Path("taken/inputs/model").mkdir(parents=True)
         self.assertRaisesRegex(orw.TuneError, "model.*not written", orw.tune, Pipeline(), len, out="taken")
 
