@@ -2,6 +2,7 @@
 from __future__ import annotations
 
 import contextlib
+import shutil
 import time
 from collections.abc import Iterator
 from pathlib import Path
@@ -65,6 +66,16 @@ def write_flow(inputs: Path) -> str:
     return str(inputs / FLOW)
 
 
+def discard_unused(out: Path, is_new: bool) -> None:
+    """Removes the inputs of a first call that has failed before the program wrote anything."""
+    with contextlib.suppress(TuneError, OSError), locked(out / ".tune.lock", out):
+        if not (out / "tune.conf").exists() and not (out / "tune").exists():
+            shutil.rmtree(out / "inputs")
+            (out / ".tune.lock").unlink()
+            if is_new:
+                out.rmdir()
+
+
 @contextlib.contextmanager
 def writing_inputs(out: Path, call: contextlib.ExitStack) -> Iterator[Path]:
     """The folder for the inputs. The program takes the lock of `out` next, so a second one guards them until `call` ends."""
@@ -73,8 +84,10 @@ def writing_inputs(out: Path, call: contextlib.ExitStack) -> Iterator[Path]:
     for path in () if is_ours else (inputs / FUNCTION, inputs / TABLE):
         if path.exists():
             raise TuneError(f"{path}: was not written by orw.tune, which would replace it; expected it moved, or another `out`")
+    is_new, is_first = not out.exists(), not inputs.exists()
     with locked(out / ".tune.lock", out):
         call.enter_context(locked(inputs / ".lock", out))
+        call.push(lambda failure, *_: discard_unused(out, is_new) if failure and is_first else None)
         call.push(lambda failure, *_: None if failure else remove_pickles(inputs))
         with locked(out / "tune/.lock", out) if (out / "tune").is_dir() else contextlib.nullcontext():
             yield inputs

@@ -115,7 +115,7 @@ def tune_model(model: str | os.PathLike[str] | Pipeline | Flow, reward: Callable
         if FLOW in services and not caller.may_fork:  # further ranks would only wait for their turn
             jobs = jobs or 1
         options = tune_options(settings or {}, out=folder, calls=calls, alpha=alpha, seed=seed, jobs=jobs, prompts=listed, best_of=best_of,
-                               minimise=bool(minimise), control=bool(control), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
+                               minimise=minimise, control=control, keep_scores=keep_scores, allow_change=allow_change)
         if "python:" not in spelling and not spelling.partition(":")[0].endswith(".py"):
             options = [option for option in options if not option.startswith("--set=python.interpreter=")]  # a key for nothing is refused
         summary = with_arguments(program.run(["tune", source, spelling, *options], quiet, caller))

@@ -22,6 +22,7 @@ from pathlib import Path
 from .caller import ONE_THREAD, Caller
 from .progress import Console
 
+SWITCHES = ("keep-scores", "allow-change", "minimise", "control")
 OWN_FILES = r'(reward: )?python:"[^"]*inputs/function\.py": |\S*inputs/orw_flow\.py: '  # the user knows nothing of these files
 
 
@@ -55,17 +56,18 @@ def remedy() -> str:
 
 
 def tune_options(settings: Mapping[str, object], **options: object) -> list[str]:
-    """Arguments of orw.tune as options of `orw tune`. None and False give no option."""
+    """Arguments of orw.tune as options of `orw tune`. None gives no option, and neither does a switch that is false."""
     keys: dict[str, object] = {"python.interpreter": sys.executable, **settings}
-    return [*(f"--{name.replace('_', '-')}" + ("" if value is True else f"={value}")
-              for name, value in options.items() if value is not None and value is not False),
+    named = {name.replace("_", "-"): value for name, value in options.items()}
+    return [*(f"--{name}={value}" for name, value in named.items() if name not in SWITCHES and value is not None),
+            *(f"--{name}" for name in SWITCHES if named.get(name)),
             *(f"--set={key}={str(value).lower() if isinstance(value, bool) else value}" for key, value in keys.items())]
 
 
 def with_arguments(message: str) -> str:
     """Names the arguments of `tune` in place of the program's options."""
     message = re.sub(OWN_FILES, "", message)
-    message = re.sub(r"--(keep-scores|allow-change|minimise|control)\b", lambda option: f"`{option[1].replace('-', '_')}=True`", message)
+    message = re.sub(rf"--({'|'.join(SWITCHES)})\b", lambda option: f"`{option[1].replace('-', '_')}=True`", message)
     message = re.sub(r"--(out|calls|fix|drop|scores|alpha|seed|jobs|best-of)\b", lambda option: f"`{option[1].replace('-', '_')}`", message)
     return re.sub(r"--(type|set)\b", lambda option: "`types`" if option[1] == "type" else "`settings`", message)
 

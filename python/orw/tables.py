@@ -52,7 +52,7 @@ def tune_table(frame: pd.DataFrame, function: Callable[[pd.DataFrame], object], 
         print(warning)
     keep_scores = keep_scores or not schema.has_numbers_among_texts() and is_function_of_0_4(folder / "inputs", function)
     options = tune_options({"data.header": 1, "data.decimal": "point", **(settings or {})}, out=folder, calls=calls, scores=scores,
-                           alpha=alpha, seed=seed, jobs=jobs, minimise=bool(minimise), keep_scores=bool(keep_scores), allow_change=bool(allow_change))
+                           alpha=alpha, seed=seed, jobs=jobs, minimise=minimise, keep_scores=keep_scores, allow_change=allow_change)
     options += [*column_options(schema, fix or {}), *(f"--drop={column}" for column in ([drop] if isinstance(drop, str) else drop))]
     with contextlib.ExitStack() as call:
         with writing_inputs(folder, call) as inputs:

@@ -133,7 +133,12 @@ def reward(images):
         self.assertRaisesRegex(TypeError, "ndarray", orw.tune, np.zeros((3, 3)), len)
         self.assertRaisesRegex(orw.TuneError, "UNet2DModel", orw.tune, mock.Mock(), len)
         self.assertRaisesRegex(orw.TuneError, "`calls`.*at least", orw.tune, MODEL, "brightness", 1, quiet=True)
-        self.assertRaisesRegex(orw.TuneError, "`best_of`: found 1", orw.tune, MODEL, "brightness", best_of=1, quiet=True)
+        Path("notes").mkdir()
+        Path("notes/mine.txt").touch()
+        for out in ("refused", "notes"):
+            self.assertRaisesRegex(orw.TuneError, "`best_of`: 'False'", orw.tune, MODEL, len, best_of=False, out=out, quiet=True)
+        self.assertFalse(Path("refused").exists())
+        self.assertEqual([path.name for path in Path("notes").iterdir()], ["mine.txt"])
         Path("taken/inputs/model").mkdir(parents=True)
         self.assertRaisesRegex(orw.TuneError, "model.*not written", orw.tune, Pipeline(), len, out="taken")
 
