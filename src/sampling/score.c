@@ -31,9 +31,10 @@ orw_status orw_check_rewards(orw_batch *batch, bool skip, uint64_t seed, const o
         if (isfinite(batch->reward[i])) continue;
         const char *reward = blamed(rewards, batch, i);
         if (!skip)
-            return orw_error(ORW_ERR_NUMERIC,
-                             "round %d, sample %d, seed %llu: reward %s is %g; expected a finite number", batch->round,
-                             i, (unsigned long long)seed, reward, batch->reward[i]);
+            return orw_error(
+                ORW_ERR_NUMERIC,
+                "round %d, sample %d, seed %llu: reward %s is %g; expected a finite number, or finetune.on_nan = worst",
+                batch->round, i, (unsigned long long)seed, reward, batch->reward[i]);
         orw_warn("round %d, sample %d, seed %llu: reward %s is %g; left out", batch->round, i, (unsigned long long)seed,
                  reward, batch->reward[i]);
         batch->left_out[i] = 1;

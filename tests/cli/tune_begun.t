@@ -45,6 +45,9 @@ for out_folder in new old; do
     is "$(keys "$changed finetune.solver_steps finetune.rounds" $out_folder)" "8 3 none none 2" "$out_folder: and give way to the folder's defaults again"
 done
 
+run tune --out longer-new --prepare --best-of 0
+like "$err" 'had alpha = 0.1, .* give 0, which is another run' "a --best-of that changes alpha says that it leaves the folder's run"
+
 mkdir moved && cp -r model moved && cp -r model other
 is "$(source=moved/model/ keys "$changed" new)" "8 3 none" "a model may move"
 is "$(reward=jpeg_size keys "$changed" new --keep-scores)" "8 3 none" "and a reward whose scores are kept may have another name"

@@ -77,7 +77,7 @@ static double tell_distance(const judging *self, const char *column, const char 
                to, distance[BEFORE], distance[AFTER]);
     if (isfinite(distance[SELECTED] + distance[TUNED]))
         orw_format(self->run->selected_quality,
-                   "on so few samples, the distance to %s is larger and rough: %.2f selected, %.2f tuned", to,
+                   "on that many samples of each, the distance to %s is roughly %.2f selected, %.2f tuned", to,
                    distance[SELECTED], distance[TUNED]);
     return distance[BEFORE];
 }

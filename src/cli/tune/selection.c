@@ -179,14 +179,14 @@ orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, con
     const int asked = orw_tune_best_of(settings);
     ORW_CALL(orw_tune_select(run, &found));
     if (found.best_of == 0) return ORW_OK;
-    fprintf(to, "%-15sa tuned sample wins as often as the best of %s%.*f base samples%s\n", "selection",
-            found.at_least ? "at least " : "", found.best_of < 9.95, found.best_of,
-            asked ? ORW_FORMAT("; --best-of was %d", asked) : "");
+    const char *reached = ORW_FORMAT("%.*f", found.best_of < 9.95, found.best_of);
+    fprintf(to, "%-15sa tuned sample wins as often as the best of %s%s base samples%s\n", "selection",
+            found.at_least ? "at least " : "", reached, asked ? ORW_FORMAT("; --best-of was %d", asked) : "");
     if (isfinite(found.variance))
         fprintf(to,
-                "%-15sselecting the best of so many, without tuning, leaves %.0f%% of the base model's variance (from "
+                "%-15sselecting the best of %s, without tuning, leaves %.0f%% of the base model's variance (from "
                 "about %.0f samples)\n",
-                "", 100 * found.variance, found.effective);
+                "", reached, 100 * found.variance, found.effective);
     else
         fprintf(to,
                 "%-15stoo few base samples are as good, so there is no comparison; look at the tuned ones for flaws\n",
