@@ -167,6 +167,7 @@ orw.tune({str(MODEL)!r}, reward, out="killed", jobs=1, quiet=True, settings={TIN
             path.touch()
             raise OSError(28, "No space left on device")
 
+        Path("full/inputs").mkdir(parents=True)  # of an earlier call; a first one would leave no folder
         with mock.patch.object(Path, "write_text", write_nothing):
             self.assertRaisesRegex(orw.TuneError, "No space", tune, goal.reward, "full")
         self.assertEqual(os.listdir("full/inputs"), [".lock"])
