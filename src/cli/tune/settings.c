@@ -333,16 +333,6 @@ static orw_status read_given(const tune_request *request, orw_dictionary *given)
     return set_prompts(request->prompts, given);
 }
 
-/* A run's folder is named after its alpha, so `orw run` sees another run here, and no change of settings. */
-static void tell_other_alpha(const char *out, const tune_folder *folder, const orw_dictionary *keys) {
-    const char *then = orw_dictionary_get(folder->keys, "run.main.alpha"),
-               *now = orw_dictionary_get(keys, "run.main.alpha");
-    if (then && now && atof(then) != atof(now) && orw_file_exists(ORW_FORMAT("%s/tune/runs", out)))
-        orw_warn(
-            "%s: had alpha = %s, and these options give %s, which is another run; the earlier one stays in tune/runs",
-            out, then, now);
-}
-
 orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *settings) {
     ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *given = NULL, *now = NULL;
     ORW_LOCAL(orw_tune_folder_clear) tune_folder folder = {0};
@@ -366,7 +356,7 @@ orw_status orw_tune_choose_settings(const tune_request *request, tune_settings *
     ORW_CALL(fit_sizes(given, settings->keys));
     ORW_CALL(orw_tune_check_start(request, settings));
     if (drops) ORW_CALL(drop_results(settings->keys));
-    ORW_CALL(settings->table ? set_table_budget(request->calls, settings) : set_image_budget(request, settings));
-    if (!orw_dictionary_get(given, "run.main.alpha")) tell_other_alpha(request->out, &folder, settings->keys);
-    return ORW_OK;
+    const char *alpha = orw_dictionary_get(folder.keys, "run.main.alpha");
+    settings->earlier_alpha = alpha && !orw_dictionary_get(given, "run.main.alpha") ? atof(alpha) : NAN;
+    return settings->table ? set_table_budget(request->calls, settings) : set_image_budget(request, settings);
 }

@@ -1,5 +1,6 @@
 /* tune.c - `orw tune`: fine-tunes a model, a folder of pictures or a table for a reward, without any settings. */
 #include <errno.h>
+#include <math.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
@@ -118,6 +119,16 @@ static int find_run(const tune_request *request, const tune_settings *settings, 
     return status != 0 ? status : orw_cli_status(read_plan(plan, request->out, run));
 }
 
+/* A run's folder is named after its alpha, so `orw run` sees another run here, and no change of settings. */
+static void tell_other_alpha(const char *out, const tune_settings *settings) {
+    const char *alpha = orw_dictionary_get(settings->keys, "run.main.alpha");
+    if (alpha && islessgreater(settings->earlier_alpha, atof(alpha)) &&
+        orw_file_exists(ORW_FORMAT("%s/tune/runs", out)))
+        orw_warn("%s: had alpha = %g, and these options give %s, which is another run; the earlier one stays in "
+                 "tune/runs",
+                 out, settings->earlier_alpha, alpha);
+}
+
 static void print_cost(const tune_request *request, const tune_settings *settings, const tune_run *run) {
     const double overhead = 6; /* core-seconds that the plan lacks: starting programs, and drawing the report */
     const double planned = run->cost.divided + run->cost.repeated;
@@ -231,6 +242,7 @@ static int tune(const tune_request *request, tune_settings *settings) {
     if (status == 0 && !run.complete && !run.resumed) status = find_shorter_run(request, settings, &run);
     if (status == 0) status = orw_cli_status(orw_tune_lock(request->out, true, &lock));
     if (status == 0) status = orw_cli_status(orw_tune_write_schema(request, settings, &corrections));
+    if (status == 0) tell_other_alpha(request->out, settings);
     if (status == 0 && !run.complete) print_cost(request, settings, &run);
     if (status == 0 && run.complete && run.control_left)
         orw_log("cost: at most %ld reward calls for the control, and as much time as the finished run",

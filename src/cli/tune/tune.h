@@ -36,6 +36,7 @@ typedef struct tune_settings {
     const char *length_key;     /* the one key that a larger budget changes */
     long calls;                 /* of the reward, at most, in a run that is not interrupted */
     orw_call_schedule schedule; /* of pictures */
+    double earlier_alpha;       /* in the folder's tune.conf; NaN: it has none, or an option names alpha */
 } tune_settings;
 
 /* What tune.conf in --out says; all is empty where there is none. */
