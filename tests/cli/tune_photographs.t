@@ -49,16 +49,17 @@ small='--set pretrain.start=./tiny --set data.size=8 --set pretrain.updates=3 --
 run tune shapes brightness --out o $small
 is "$status $(tail -n 1 tap.out | grep -c o/pipeline)" "0 1" "any diffusion model can be adapted to any folder, and exported" || tap_show stderr "$err"
 like "$(cat o/pipeline/README.md)" 'Base model: .tiny., adapted' "the card names that model"
-if [ -d "$fetched/dinov2-small" ] && [ -d "$fetched/siglip-base" ]; then
-    ln -s "$fetched/dinov2-small" "$fetched/siglip-base" tree/data/models
-    # shellcheck disable=SC2086
-    run tune shapes brightness --out o $small
-    like "$out" 'above 0.15, the base model draws your pictures poorly' "the summary says that noise is not like the pictures"
-    "$BUILD/bin/orw" sample ./tiny own.npy --count 96 --steps 2 --jobs 1 2> log
-    pictures own/ npy:own.npy
-    # shellcheck disable=SC2086
-    run tune own brightness --out good $small
-    is "$(grep -c '^quality.*your pictures' tap.out) $(grep -c poorly tap.out)" "1 0" "but not of a model that drew them" || tap_show stdout "$out"
+cp -r "$ORW_ROOT/tests/encoder/towers/dinov2" tree/data/models/dinov2-small # a tiny one tells noise from sprites too
+# shellcheck disable=SC2086
+run tune shapes brightness --out o $small
+like "$out" 'above 0.15, the base model draws your pictures poorly' "the summary says that noise is not like the pictures"
+"$BUILD/bin/orw" sample ./tiny own.npy --count 96 --steps 2 --jobs 1 2> log
+pictures own/ npy:own.npy
+# shellcheck disable=SC2086
+run tune own brightness --out good $small
+is "$(grep -c '^quality.*your pictures' tap.out) $(grep -c poorly tap.out)" "1 0" "but not of a model that drew them" || tap_show stdout "$out"
+if [ -d "$fetched/siglip-base" ]; then
+    ln -s "$fetched/siglip-base" tree/data/models
     tune photos --text "a photo of a bird" --prepare --out text --best-of 0 > log 2>&1
     is "$(value text pretrain.start) $(value text clip.score)" "ddpm-cifar10 contrast" "a text gets its own defaults"
     is "$(value text alpha)" 0 "and --best-of 0 lifts their alpha"
