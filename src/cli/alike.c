@@ -131,7 +131,7 @@ static orw_status measure(const observer *self, const seen *real, const orw_data
     double apart = NAN;
     int images = 0;
     ORW_CALL(orw_cli_judged_read(path, options, &data));
-    orw_status status = orw_dataset_reshape(options, data);
+    orw_status status = orw_dataset_reshape(options, data); /* a samples file comes as it is stored */
     if (status == ORW_OK) status = look(self, path, data, &samples);
     const orw_classified theirs = classified(self, real), ours = classified(self, &samples);
     if (status == ORW_OK) status = orw_frechet_to_alike(&theirs, &ours, &apart, &images);

@@ -41,6 +41,17 @@ run "$orw" alike scenes:2:20 --dataset scenes:1:60 --judge scenes-judge
 like "$status $err" "^0 .*real images are like these samples, expected 100" "too few real images are warned of"
 fails "--class: .* is a detector" "a class among scenes" "$orw" alike scenes:2:8 --dataset scenes:1:8 --judge scenes-judge --class dog
 
+if has_python numpy; then
+    echo 'def reward(x): return [float("nan") if image[14, 14, 0] > 0 else image.mean() for image in x]' > hollow.py
+    "$orw" tune digits-latent hollow.py --out skipping --jobs 1 --set finetune.on_nan=skip --set finetune.rounds=1 \
+        --set finetune.batch=32 --set finetune.updates_per_round=1 --set evaluate.count=32 > summary 2> log
+    scored=$(sed -n 's/^win rate.*(\([0-9]*\) samples.*/\1/p' summary)
+    run "$orw" alike skipping/samples.h5 --dataset npy:all.npy --judge mnist-classifier_b
+    is "$((scored < 32)) $(tail -n 1 tap.out | cut -f 2)" "1 $scored" "samples that a run has skipped are left out"
+else
+    skip "no NumPy"
+fi
+
 fails "orw alike: --judge is missing" "no judge" "$orw" alike npy:all.npy --dataset npy:all.npy
 fails "expected a classifier" "another model" "$orw" alike npy:all.npy --dataset npy:all.npy --judge digits
 fails "sprites:1:8: images of 32 x 32 x 3, expected the judge's 28" "other images" "$orw" alike npy:all.npy --dataset sprites:1:8 --judge mnist-classifier_b
