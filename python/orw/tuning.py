@@ -40,7 +40,7 @@ def tune(*arguments: Any, **options: Any) -> TuneResult | pd.DataFrame:
         `model` is an orw.Flow, a name of the Hugging Face Hub, a pipeline of diffusers, a folder, a model file or a name such as "digits-latent".
         `reward` returns a number for each image of a batch. Annotate its parameter with torch.Tensor for [N, C, H, W] from 0 to 1,
         or with list[PIL.Image.Image]; otherwise it gets a NumPy array [N, H, W, C] from -1 to 1. A text names a reward of `orw tune`.
-        `best_of=N` aims at samples as good as the best of N of the base model, by default mostly 16, and 0 lifts that limit.
+        `best_of=N` aims at samples as good as the best of N of the base model. The default is 16 for most models, and 0 lifts the limit.
         `control=True` repeats the run without the reward.
         A text-to-image pipeline needs `prompts`, and trains LoRA of `rank` 16. `height`, `width` and `guidance_scale` default to its own.
         The reward gets each picture's prompt in a parameter `captions`.
