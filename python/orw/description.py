@@ -81,6 +81,13 @@ def digest_of_weights(network: Any) -> str:
     return str(total.hexdigest())
 
 
+def tensors_of(flow: Flow) -> str:
+    """Each trained parameter's place, size and first two sides, for Muon. An embedding is no linear map, so it counts as a vector."""
+    tables = {id(module.weight) for module in flow.network.modules() if isinstance(module, (torch.nn.Embedding, torch.nn.EmbeddingBag))}
+    sides = [one.shape[:2] if one.ndim > 1 and id(one) not in tables else (one.numel(), 1) for one in flow.trained().values()]
+    return " ".join(f"{place},{one.numel()},{outputs},{inputs}" for place, one, (outputs, inputs) in zip(flow.layout(), flow.trained().values(), sides))
+
+
 def dimensions(shape: tuple[int, ...], pictures: bool, names: tuple[str, str, str]) -> dict[str, object]:
     """The engine has pictures as [H, W, C], and anything else as a vector."""
     if pictures and (len(shape) != 3 or shape[0] > 4 or shape[1] * shape[2] == 1):
@@ -119,6 +126,7 @@ def describe(flow: Flow, device: Any = None) -> dict[str, object]:
         **({} if flow.pictures else {"sample_shape": ",".join(map(str, shape))}),
         **schedule_of(flow),
         "parameters": flow.layout()[-1],
+        "tensors": tensors_of(flow),
         "num_classes": flow.count,
         "frozen": digest_of_weights(flow.network),
         "code": digest(parts.digests, parts.variables),

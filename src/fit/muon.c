@@ -6,6 +6,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "model/torch.h"
+
 enum { ITERATIONS = 5, LEAST_SIDE = 16 };
 static const float momentum = 0.95f;
 
@@ -44,20 +46,29 @@ void orw_orthogonalise(int rows, int columns, const float *x, float *out, float 
         orw_gemm(false, true, rows, columns, n, scale, x, columns, all, n, 0, out, columns);
 }
 
+/* The network's parameters with their shapes. NULL ends them. */
+static const orw_parameter *parameter_at(const orw_network *network, int i) {
+    int count = orw_network_parameter_count(network);
+    const orw_parameter *all =
+        orw_network_is_torch(network) ? orw_torch_tensors(&count) : orw_network_parameter(network, 0);
+    return i < count ? all + i : NULL;
+}
+
 /* The parameter's sides as it is stored, outputs against all else; false if it is left to AdamW. */
 static bool is_matrix(const orw_parameter *parameter, int *rows, int *columns) {
     if (parameter->frozen || parameter->rank < 2 || parameter->init == ORW_INIT_NORMAL) return false;
+    if (parameter->shape[0] < LEAST_SIDE || parameter->shape[1] < LEAST_SIDE) return false;
     const int outputs = parameter->shape[0], inputs = (int)(parameter->count / (size_t)outputs);
     const bool inputs_first = parameter->layout == ORW_LAYOUT_CONV || parameter->layout == ORW_LAYOUT_DENSE;
     *rows = inputs_first ? inputs : outputs;
     *columns = inputs_first ? outputs : inputs;
-    return outputs >= LEAST_SIDE && parameter->shape[1] >= LEAST_SIDE;
+    return true;
 }
 
 orw_status orw_muon_room(const orw_network *network, float **room) {
     size_t most = 1;
-    for (int i = 0, rows, columns; i < orw_network_parameter_count(network); i++) {
-        if (!is_matrix(orw_network_parameter(network, i), &rows, &columns)) continue;
+    for (int i = 0, rows, columns; parameter_at(network, i); i++) {
+        if (!is_matrix(parameter_at(network, i), &rows, &columns)) continue;
         const size_t n = (size_t)(rows < columns ? rows : columns), needed = (size_t)rows * (size_t)columns + 4 * n * n;
         if (needed > most) most = needed;
     }
@@ -87,20 +98,20 @@ static void move_matrix(const orw_optimiser *optimiser, int rows, int columns, f
 /* Multiply-adds of orw_orthogonalise for parameter i; 0 if it is left to AdamW. */
 static double work_of(const orw_network *network, int i) {
     int rows, columns;
-    if (!is_matrix(orw_network_parameter(network, i), &rows, &columns)) return 0;
+    if (!is_matrix(parameter_at(network, i), &rows, &columns)) return 0;
     const double n = rows < columns ? rows : columns;
     return n * (2.0 * rows * columns + (4 * ITERATIONS - 3) * n * n);
 }
 
 static double total_work(const orw_network *network) {
     double all = 0;
-    for (int i = 0; i < orw_network_parameter_count(network); i++) all += work_of(network, i);
+    for (int i = 0; parameter_at(network, i); i++) all += work_of(network, i);
     return all;
 }
 
 double orw_muon_largest_share(const orw_network *network) {
     double most = 0;
-    for (int i = 0; i < orw_network_parameter_count(network); i++) most = fmax(most, work_of(network, i));
+    for (int i = 0; parameter_at(network, i); i++) most = fmax(most, work_of(network, i));
     return most > 0 ? most / total_work(network) : 1;
 }
 
@@ -121,10 +132,10 @@ static int next_owner(matrix_shares *shares, double work) {
 void orw_muon_balance(const orw_network *network, int slices, size_t *bounds) {
     matrix_shares shares = shares_of(network, slices);
     int slice = 0;
-    for (int i = 0; i < orw_network_parameter_count(network); i++) {
+    for (int i = 0; parameter_at(network, i); i++) {
         const double work = work_of(network, i);
         const int owner = work > 0 ? next_owner(&shares, work) : slice;
-        while (slice < owner) bounds[++slice] = orw_network_parameter(network, i)->offset;
+        while (slice < owner) bounds[++slice] = parameter_at(network, i)->offset;
     }
     while (slice < slices) bounds[++slice] = orw_network_size(network);
 }
@@ -143,8 +154,8 @@ static void move_parameter(orw_optimiser *optimiser, const orw_parameter *parame
 
 void orw_muon_move(orw_optimiser *optimiser, const orw_network *network, orw_slice slice, float *values,
                    float *gradient, float *room) {
-    for (int i = 0; i < orw_network_parameter_count(network); i++) {
-        const orw_parameter *parameter = orw_network_parameter(network, i);
+    for (int i = 0; parameter_at(network, i); i++) {
+        const orw_parameter *parameter = parameter_at(network, i);
         if (parameter->offset >= slice.first && parameter->offset < slice.first + slice.count)
             move_parameter(optimiser, parameter, values, gradient, room);
     }

@@ -23,6 +23,8 @@ orw_status orw_torch_save_lora(const char *source, const char *policy, const cha
 orw_status orw_torch_create(const char *source, orw_network **network, float **values);
 /* What it says of itself for a provenance: the names of its conditions, its device. */
 orw_status orw_torch_provenance(const char *source, orw_dictionary *into);
+/* The open source's trained parameters, which its network has as one vector. A shape has only the first two sides. */
+const orw_parameter *orw_torch_tensors(int *count);
 /* The CPU time and the peak resident memory of the open source's process; zeros where none is open. */
 typedef struct orw_usage {
     double seconds, bytes;

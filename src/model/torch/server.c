@@ -35,6 +35,8 @@ static struct server {
     orw_child *child;
     orw_dictionary *description;
     size_t P;
+    orw_parameter *tensor;
+    int tensors;
     shared weights; /* [SLOTS + 1, P]; the last is for gradients, and for the source's own values */
     shared arrays;  /* t[count], conditions[count], and then an argument or its result */
     char *prompts;  /* for the next source, as `list` makes them; NULL: none */
@@ -98,6 +100,7 @@ static orw_status put_list(const char *all) {
 void orw_torch_close(void) {
     orw_child_end(&self.child);
     orw_dictionary_destroy(&self.description);
+    free(self.tensor);
     for (shared *const *memory = (shared *const[]){&self.weights, &self.arrays, NULL}; *memory; memory++) {
         unmap(*memory);
         if ((*memory)->file >= 0) close((*memory)->file);
@@ -154,6 +157,22 @@ static orw_status start_server(void) {
         &self.child);
 }
 
+/* Four numbers for each, with blanks between the tensors. */
+static orw_status read_tensors(const char *text) {
+    size_t count = 1;
+    for (const char *at = text; *at; at++) count += *at == ' ';
+    if (!(self.tensor = calloc(count, sizeof *self.tensor)))
+        return orw_error(ORW_ERR_SYSTEM, "%s: no memory for the shapes of %zu parameters", self.name, count);
+    for (int length = 0; (size_t)self.tensors < count; self.tensors++, text += length) {
+        orw_parameter *one = &self.tensor[self.tensors];
+        one->rank = 2;
+        if (sscanf(text, "%zu,%zu,%d,%d%n", &one->offset, &one->count, &one->shape[0], &one->shape[1], &length) != 4)
+            return orw_error(ORW_ERR_INPUT,
+                             "%s: found no shapes of parameters, expected the package orw of this version", self.name);
+    }
+    return ORW_OK;
+}
+
 /* The server writes keys and values, each with its NUL, and an empty key. */
 static orw_status read_description(void) {
     struct stat about;
@@ -167,6 +186,7 @@ static orw_status read_description(void) {
         ORW_CALL(orw_dictionary_set(self.description, key, "%s", value));
     }
     ORW_CALL(orw_dictionary_int(self.description, "parameters", 0, &parameters));
+    ORW_CALL(read_tensors(orw_dictionary_get(self.description, "tensors") ?: ""));
     self.P = (size_t)parameters;
     return reserve(&self.weights, (SLOTS + 1) * self.P * sizeof(float));
 }
@@ -183,6 +203,11 @@ orw_status orw_torch_open(const char *source) {
     if (status == ORW_OK) status = read_description();
     if (status != ORW_OK) orw_torch_close();
     return status;
+}
+
+const orw_parameter *orw_torch_tensors(int *count) {
+    *count = self.tensors;
+    return self.tensor;
 }
 
 const orw_dictionary *orw_server_description(void) {
