@@ -1,4 +1,4 @@
-"""engines.py FOLDER SAMPLES ROUNDS OPTIMISER - the U-Net of a pipeline through PyTorch and through our own engine. Run by engines.t."""
+"""engines.py FOLDER SAMPLES ROUNDS - the U-Net of a pipeline through PyTorch and through our own engine. Run by engines.t."""
 import sys
 from pathlib import Path
 
@@ -11,7 +11,7 @@ from orw.caller import Caller
 from orw.inputs import FLOW, write_flow
 from orw.served_flow import ServedFlow
 
-folder, samples, rounds, optimiser = sys.argv[1:]
+folder, samples, rounds = sys.argv[1:]
 pipeline = DDPMPipeline.from_pretrained(folder)
 size = pipeline.unet.config.sample_size
 flow = orw.Flow(pipeline.unet, (3, size, size), order="xt", pictures=True, scheduler=pipeline.scheduler)
@@ -25,7 +25,6 @@ solver.steps = 3
 rounds = {rounds}
 batch = {samples}
 updates_per_round = 2
-optimiser = {optimiser}
 rate = 1e-4
 blend_until = 0
 [run.main]
@@ -35,7 +34,7 @@ seed = 1
 """)
 found = []
 with Caller({FLOW: ServedFlow(flow)}, None, True) as caller:
-    for out, model in ((f"torch{size}-{optimiser}", write_flow(Path("."))), (f"ours{size}-{optimiser}", folder)):
+    for out, model in ((f"torch{size}", write_flow(Path("."))), (f"ours{size}", folder)):
         orw.program.Program.find().run(["run", "engines.conf", f"--out={out}", f"--set=base.init={model}"], True, caller)
         run = next(Path(out).glob("*/runs/orw-*"))
         with h5py.File(run / "run.h5") as log:

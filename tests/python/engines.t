@@ -6,10 +6,9 @@ has_torch diffusers h5py pandas || skip_all "PyTorch and diffusers are not insta
 export ORW="$BUILD/bin/orw" PYTHONPATH="$ORW_ROOT/python" PYTHONDONTWRITEBYTECODE=1 OMP_NUM_THREADS=1
 agree() {
     run "$torch_python" "$ORW_ROOT/tests/python/engines.py" "$@"
-    report "$status" "${1##*/} with $4: $(xargs < tap.out)" || tap_show stderr "$err"
+    report "$status" "${1##*/}: $(xargs < tap.out)" || tap_show stderr "$err"
 }
-agree "$ORW_ROOT/tests/diffusion/noise" 8 3 adamw
-agree "$ORW_ROOT/tests/diffusion/noise" 8 3 muon
+agree "$ORW_ROOT/tests/diffusion/noise" 8 3
 fetched=${ORW_DATA:-$ORW_ROOT/data}/models/ddpm-cifar10
-if [ -d "$fetched" ]; then agree "$fetched" 2 1 adamw; else skip "ddpm-cifar10 is not fetched"; fi
+if [ -d "$fetched" ]; then agree "$fetched" 2 1; else skip "ddpm-cifar10 is not fetched"; fi
 done_testing
