@@ -15,7 +15,7 @@ orw_status orw_cli_table_name(const char *path, const char *what, const char *na
 }
 
 orw_status orw_cli_table_read(const char *path, const char *name, cli_table *table) {
-    table->path = path;
+    orw_format(table->path, "%s", path);
     orw_status status = orw_cli_is_folder(path) ? orw_cli_exported_table(path, name, table)
                                                 : orw_run_file_read(path, name, &table->columns, &table->names,
                                                                     &table->rows, &table->values);

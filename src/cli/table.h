@@ -5,10 +5,11 @@
 
 #include <math.h>
 
+#include "base/local.h"
 #include "cli.h"
 
 typedef struct cli_table {
-    const char *path; /* borrowed */
+    char path[ORW_FORMATTED];
     int columns;
     char **names;
     int64_t rows;
@@ -23,7 +24,6 @@ static inline double orw_cli_printable(double value) {
 /* A name that has a control character in it is refused: it would move what stands after it into another column or
  * line. `what`: "column" .. */
 orw_status orw_cli_table_name(const char *path, const char *what, const char *name);
-/* The table borrows `path` for its messages. */
 orw_status orw_cli_table_read(const char *path, const char *name, cli_table *table);
 void orw_cli_table_free(cli_table *table);
 /* The same from FOLDER/NAME.tsv; what is there when it fails is orw_cli_table_free's. */

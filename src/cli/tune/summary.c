@@ -81,7 +81,6 @@ static void print_quality(FILE *to, const char *lines) {
 static orw_status print_failures(FILE *to, const orw_dictionary *about, const tune_run *run) {
     const char *failures = orw_dictionary_get(about, "reward_failures");
     const char *late = orw_dictionary_get(about, "reward_timeouts");
-    const char *log = ORW_FORMAT("%s/run.h5", run->folder);
     ORW_LOCAL(orw_cli_table_free) cli_table table = {0};
     int scored = 0, share = 0;
     double failed = 0, before = 0;
@@ -89,7 +88,7 @@ static orw_status print_failures(FILE *to, const orw_dictionary *about, const tu
         fprintf(to, "%-15s%s%s\n", "failed calls", failures,
                 late ? ORW_FORMAT("; %s ran out of time, and a longer reward.timeout tries them again", late) : "");
     if (orw_dictionary_get(about, "reward_calls")) return ORW_OK;
-    ORW_CALL(orw_cli_table_read(log, "metrics", &table));
+    ORW_CALL(orw_cli_table_read(ORW_FORMAT("%s/run.h5", run->folder), "metrics", &table));
     ORW_CALL(orw_cli_table_column(&table, "samples_scored", &scored));
     if (orw_cli_table_column(&table, "unscored_share", &share) != ORW_OK) return ORW_OK;
     for (const double *row = table.values; row < table.values + table.rows * table.columns; row += table.columns) {
