@@ -93,12 +93,16 @@ class Flows(unittest.TestCase):
 
     def test_muon_moves_matrices_and_adam_the_rest(self):
         """Adam's first step is the rate in every entry. Muon's has singular values of 0.68 to 1.21 times 0.2 sqrt(columns) times the rate."""
-        network = nn.ModuleDict({"table": nn.Embedding(16, 16), "layer": nn.Conv1d(16, 16, 2)})
-        flow = orw.Flow(network, 16, forward=lambda own, t, x: own.layer(torch.stack([x @ own.table.weight, x.sin()], 2))[..., 0])
+        network = nn.ModuleDict({"table": nn.Embedding(16, 16), "layer": nn.Conv1d(16, 16, 2), "other": nn.Linear(32, 16)})
+        flow = orw.Flow(network, 16, forward=lambda own, t, x: own.layer(torch.stack([x @ own.table.weight, x.sin()], 2))[..., 0]
+                        + own.other(torch.cat([x, x.cos()], 1)))
         settings = {"finetune.optimiser": "muon", "finetune.rate": 0.01, "finetune.warmup": 0, "finetune.final_share": 1, "finetune.rounds": 1,
                     "finetune.updates_per_round": 1, "finetune.batch": 128, "finetune.minibatch": 128, "weight.best_of": 0, "behaviour.ema": 0}
-        steps = {name: (value - network.state_dict()[name]) / 0.01 for name, value in tune(flow, settings=settings, out="muon").state_dict().items()}
-        np.testing.assert_allclose(torch.linalg.svdvals(steps.pop("layer.weight").flatten(1)) / (0.2 * 32**0.5), 0.95, atol=0.28)
+        one, two = (tune(flow, settings=settings, out=f"muon{jobs}", jobs=jobs).state_dict() for jobs in (1, 2))
+        torch.testing.assert_close(two, one, rtol=0, atol=0)
+        steps = {name: (value - network.state_dict()[name]) / 0.01 for name, value in one.items()}
+        for name in ("layer.weight", "other.weight"):
+            np.testing.assert_allclose(torch.linalg.svdvals(steps.pop(name).flatten(1)) / (0.2 * 32**0.5), 0.95, atol=0.28)
         for step in steps.values():
             np.testing.assert_allclose(step.abs().median(), 1, atol=0.01)
 
