@@ -19,6 +19,7 @@ from safetensors import safe_open
 import orw
 from orw.caller import Caller
 from orw.inputs import FLOW, write_flow
+from orw.parts import Parts
 from orw.pipelines import PipelineFlow
 from orw.program import Program
 from orw.prompts import clean, with_prompts
@@ -147,6 +148,16 @@ class Tuning(unittest.TestCase):
         self.assertEqual(set(Path("told").read_text(encoding="utf-8").splitlines()), set(prompts))
         self.assertEqual(set(orw.samples("cli/samples.h5")["class_name"]), set(prompts))
         tiny_pipelines.stable_diffusion().load_lora_weights(f"cli/{LORA}")
+
+
+class Identity(unittest.TestCase):
+    def test_a_network_of_diffusers_is_the_same_in_every_process(self) -> None:
+        network = tiny_pipelines.vae()
+        first = Parts(network).digests
+        network.config["_use_default_values"].reverse()  # diffusers makes this list from a set
+        self.assertEqual(Parts(network).digests, first)
+        network.register_to_config(scaling_factor=7)
+        self.assertNotEqual(Parts(network).digests, first)
 
 
 class Refusals(unittest.TestCase):
