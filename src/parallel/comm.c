@@ -18,7 +18,7 @@
 #if defined(__SANITIZE_ADDRESS__) || __has_feature(address_sanitizer)
 #include <dlfcn.h>
 #include <sanitizer/lsan_interface.h>
-int dlclose(void *library) {
+[[gnu::visibility("default")]] int dlclose(void *library) {
     (void)library;
     return 0;
 }
