@@ -193,8 +193,9 @@ class Parts:
             return [str(value.dtype), tuple(value.shape), hashlib.sha256(bytes_of(value)).hexdigest()] if has_numbers(value) else [str(value.dtype)]
         if isinstance(value, getattr(sys.modules.get("scipy.spatial"), "cKDTree", ())):  # so has this one
             return [value.data, value.boxsize]
-        if isinstance(value, getattr(sys.modules.get("diffusers.configuration_utils"), "FrozenDict", ())):  # a private entry has the order of a set
-            return [(key, value[key]) for key in sorted(value) if not key.startswith("_")]
+        if isinstance(value, getattr(sys.modules.get("diffusers.configuration_utils"), "FrozenDict", ())):
+            # Each entry is an item and an attribute, and either can be changed alone. A private one has the order of a set.
+            return [(key, entries[key]) for entries in (value, vars(value)) for key in sorted(entries) if not key.startswith("_")]
         if isinstance(value, Definition):
             return self.definition(value.of)
         if isinstance(value, ctypes.CDLL):  # it has addresses

@@ -237,9 +237,8 @@ class PipelineFlow(Flow):
         if not self.names:
             raise Refusal(NO_PROMPTS)
         adapter, networks = self.adapter, networks_of(self.base)
-        configs = [sorted((key, str(value)) for key, value in config.items() if key[0] != "_") for config in (adapter.config, networks["vae"].config)]
         weights = [digest_of_weights(network) for name, network in sorted(networks.items()) if name.startswith(("vae", "text_encoder"))]
-        return type(adapter).__name__, adapter.height, adapter.width, adapter.guidance, self.names, configs, weights
+        return type(adapter).__name__, adapter.height, adapter.width, adapter.guidance, self.names, adapter.config, networks["vae"].config, weights
 
     def lora_state_dict(self, policy: str | os.PathLike[str]) -> dict[str, Tensor]:
         """What `load_lora_weights` takes, from a run's policy.h5."""

@@ -157,7 +157,18 @@ class Identity(unittest.TestCase):
         network.config["_use_default_values"].reverse()  # diffusers makes this list from a set
         self.assertEqual(Parts(network).digests, first)
         network.register_to_config(scaling_factor=7)
-        self.assertNotEqual(Parts(network).digests, first)
+        self.assertNotEqual(second := Parts(network).digests, first)
+        network.config.scaling_factor = 8
+        self.assertNotEqual(Parts(network).digests, second)
+
+    def test_a_pipeline_changes_with_its_configuration(self) -> None:
+        def digests(**changes: float) -> object:
+            pipeline = tiny_pipelines.stable_diffusion()
+            vars(pipeline.vae.config).update(changes)
+            return Parts(PipelineFlow(pipeline, PROMPTS).fingerprint()).digests
+
+        self.assertEqual(digests(), first := digests())
+        self.assertNotEqual(digests(scaling_factor=7), first)
 
 
 class Refusals(unittest.TestCase):
