@@ -20,7 +20,7 @@ static orw_status fail_as(const orw_comm *comm, const char *mode) {
 }
 
 /* For the leak sanitizer: only full stack traces show that the leaks of this file's MPI_Init are MPI's. */
-const char *__asan_default_options(void);
+[[gnu::visibility("default")]] const char *__asan_default_options(void);
 const char *__asan_default_options(void) {
     return "fast_unwind_on_malloc=0";
 }
