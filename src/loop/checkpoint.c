@@ -56,6 +56,7 @@ static orw_status add_arrays(orw_finetune_state *state) {
 
 static orw_status add_tables(orw_finetune_state *state) {
     ORW_CALL(orw_finetune_open_tables(state));
+    ORW_CALL(orw_replay_open(state));
     return state->source_table ? orw_checkpoint_add_table(state->work.checkpoint, state->source_table) : ORW_OK;
 }
 

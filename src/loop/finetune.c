@@ -12,6 +12,7 @@
 static orw_status make_updates(orw_finetune_state *state) {
     const int first = (int)state->sums.updates, all = state->settings.updates_per_round;
     const double began = orw_seconds();
+    ORW_CALL(orw_comm_agree(state->comm, orw_replay_add(state)));
     while (state->sums.updates < all) {
         ORW_CALL(orw_finetune_update(state));
         if (state->sums.updates == all) break;

@@ -8,7 +8,7 @@
 
 struct orw_minibatch {
     int count, per_shard;
-    const float *replayed; /* [*, D], the source's; NULL: the pool is the round's batch */
+    const float *replayed; /* [*, D], the source's; NULL: the pool is the round's batch, or state->replay */
     int *chosen;           /* [count], entries of the pool */
     float *factor;         /* [count] */
     /* One shard's part. */
@@ -122,6 +122,14 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
             minibatch->factor[k] = (float)pool->plan.batch / (float)minibatch->count;
         return;
     }
+    const uint32_t kept = (uint32_t)orw_replay_count(state);
+    if (kept) {
+        for (int k = 0; k < minibatch->count; k++) {
+            minibatch->chosen[k] = (int)orw_stream_below(&stream, kept);
+            minibatch->factor[k] = (float)orw_batch_present(state->batch) / (float)minibatch->count;
+        }
+        return;
+    }
     const double held = state->method.alpha + has_unit_weight(&state->method);
     orw_choose_by_weight(pool, held, orw_stream_uniform(&stream), minibatch->count, minibatch->chosen,
                          minibatch->factor);
@@ -130,38 +138,45 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
     for (int k = 0; k < minibatch->count; k++) minibatch->factor[k] *= share;
 }
 
+static void copy_prompt(orw_minibatch *minibatch, const orw_finetune_state *state, int k, int prompt) {
+    const size_t width = (size_t)state->batch->condition_width;
+    memcpy(minibatch->conditions + (size_t)k * width, state->setup->conditions.values + (size_t)prompt * width,
+           width * sizeof(int));
+}
+
 /* The weights decided the draw, so all that were drawn count alike. */
 static void copy_replayed(orw_minibatch *minibatch, const orw_finetune_state *state, int first) {
     const size_t D = state->batch->D;
     for (int k = 0; k < minibatch->per_shard; k++) {
         minibatch->sample[k] = minibatch->chosen[first + k];
         minibatch->weight[k] = minibatch->factor[first + k];
-        memcpy(minibatch->x1 + (size_t)k * D, minibatch->replayed + (size_t)minibatch->sample[k] * D,
-               D * sizeof(float));
+        float *x1 = minibatch->x1 + (size_t)k * D;
+        if (minibatch->replayed) {
+            memcpy(x1, minibatch->replayed + (size_t)minibatch->sample[k] * D, D * sizeof(float));
+            continue;
+        }
+        const int prompt = orw_replay_get(state, minibatch->sample[k], x1);
+        if (state->batch->conditions) copy_prompt(minibatch, state, k, prompt);
     }
 }
 
 static void copy_from_round(orw_minibatch *minibatch, const orw_finetune_state *state, int first) {
     const orw_batch *pool = pool_of(state), *batch = state->batch;
-    const orw_conditions *conditions = &state->setup->conditions;
     const int entries_per_sample = pool->plan.batch / batch->plan.batch;
-    const size_t D = batch->D, width = (size_t)batch->condition_width;
+    const size_t D = batch->D;
     for (int k = 0; k < minibatch->per_shard; k++) {
         const int entry = minibatch->chosen[first + k], sample = entry / entries_per_sample;
         minibatch->sample[k] = sample;
         minibatch->weight[k] = minibatch->factor[first + k] * pool->weight[entry];
         minibatch->common_weight[k] = pool->common_weight[entry];
         memcpy(minibatch->x1 + (size_t)k * D, orw_pool_rows(state->samples.x1) + (size_t)sample * D, D * sizeof(float));
-        if (batch->conditions)
-            memcpy(minibatch->conditions + (size_t)k * width,
-                   conditions->values + (size_t)((pool->turn + entry) % conditions->count) * width,
-                   width * sizeof(int));
+        if (batch->conditions) copy_prompt(minibatch, state, k, (pool->turn + entry) % state->setup->conditions.count);
     }
 }
 
 orw_train_batch orw_minibatch_shard(orw_minibatch *minibatch, const orw_finetune_state *state, int shard) {
     const int first = shard * minibatch->per_shard;
-    if (minibatch->replayed)
+    if (minibatch->replayed || orw_replay_count(state))
         copy_replayed(minibatch, state, first);
     else
         copy_from_round(minibatch, state, first);

@@ -64,7 +64,8 @@ const orw_option orw_finetune_options[] = {
     {"weight.base_ess", ORW_REAL, "", "0", 0, 0.99, NULL,
      "under weight.best_of: the least effective sample size, as a share of the batch, in rounds that draw from the "
      "base model; they then use neither alpha nor the control variate, and go on for three quarters of the learning "
-     "rate's decay if most of them can be weighted to the target. That keeps more diversity, and takes more calls; "
+     "rate's decay if most of them can be weighted to the target. A minibatch takes samples of all these rounds. That "
+     "keeps more diversity, and takes more calls; "
      "try 0.05. 0: off",
      ORW_STAGE_FINETUNE},
     {"finetune.target_distance", ORW_REAL, "", "0", 0, 1e9, NULL,

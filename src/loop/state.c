@@ -80,6 +80,7 @@ void orw_finetune_close(orw_finetune_state *state) {
     orw_sample_set_close(&state->samples);
     orw_batch_destroy(&state->pairs);
     orw_minibatch_destroy(&state->minibatch);
+    orw_table_destroy(&state->replay);
     orw_replica_clear(&state->behaviour.weights);
     orw_tape_destroy(&state->side);
     free(state->evaluation_columns);

@@ -76,6 +76,7 @@ typedef struct orw_finetune_state {
     /* On disk. */
     orw_work work;
     orw_table *metrics, *evaluation, *timing, *base_rewards; /* the work's; the last only under weight.best_of */
+    orw_table *replay; /* of the base model's samples (replay.c); likewise, but only in checkpoints */
     orw_column *metrics_columns, *evaluation_columns;
     orw_sample_set *at_work; /* a round's or an evaluation's samples, while a checkpoint has to hold them; else NULL */
     bool resumes;            /* saved samples have yet to be loaded */

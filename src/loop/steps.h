@@ -76,6 +76,15 @@ void orw_minibatch_choose(orw_minibatch *minibatch, const orw_finetune_state *st
 /* One shard's part of it, valid until the next call. */
 orw_train_batch orw_minibatch_shard(orw_minibatch *minibatch, const orw_finetune_state *state, int shard);
 
+/* ---- replay.c: under weight.base_ess, minibatches take the base model's samples of all rounds. Not collective. ----
+ */
+
+orw_status orw_replay_open(orw_finetune_state *state); /* state->replay, which it adds to the checkpoint */
+/* Before a round's updates, and again when they resume. It empties the replay when the run has no more use for it. */
+orw_status orw_replay_add(orw_finetune_state *state);
+int orw_replay_count(const orw_finetune_state *state); /* 0: an update takes the round's own samples */
+int orw_replay_get(const orw_finetune_state *state, int sample, float *x1); /* returns the number of its prompt */
+
 /* ---- relabel.c: every sample under every prompt ---- */
 
 orw_status orw_relabel_check(const orw_method *method, const orw_plan *plan, int minibatch, int prompts);

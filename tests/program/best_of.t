@@ -51,6 +51,18 @@ is "$(column base metrics alpha)" "0 0 0 0 0.1" "the base model's samples that r
 is "$(column base metrics reward_mean | cut -d ' ' -f 3)" "$(column whole metrics reward_mean | cut -d ' ' -f 3)" "and the run stays with them, but for its last quarter"
 run on_base --out patient --set weight.base_ess=0.05 --set finetune.patience=1 --set finetune.rounds=12
 is "$(column patient metrics round | wc -w)" 12 "which never improve, and so do not count as rest"
+replaying() { on_base --set weight.base_ess=0.05 --set weight.base_samples=50 "$@"; }
+run replaying --out replayed
+run replaying --out halted --set finetune.rounds=2 --set checkpoint.keep=true
+launcher="$ORW_MPIRUN -n 3"
+run replaying --out halted --extend
+launcher=''
+is "$(grep -c 'goes on at round 2' tap.err) $(policy halted)" "1 $(policy replayed)" "a checkpoint holds the samples of earlier rounds, for any number of ranks"
+replay() { "$orw" info "$1/adaptive/runs/orw-alpha0.1-seed1/state.h5" | awk '$1 == "pieces/replay" { print $3 }'; }
+run replaying --out kept --set finetune.rounds=3 --set checkpoint.keep=true
+kept=$(replay kept)
+run replaying --out kept --extend --set checkpoint.keep=true
+is "$kept $(replay kept)" "[$((3 * 20 * (2 + 16))),1] [0,1]" "which are all kept, until the policy draws its own"
 run on_base --out beyond --set weight.base_ess=0.9
 is "$(column beyond metrics alpha)" "0 0 0.1 0.1 0.1" "where they fall short, it learns from its own"
 
