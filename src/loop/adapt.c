@@ -1,6 +1,6 @@
 /* adapt.c - tau and alpha that follow targets. Tau is a function of the round's rewards, and alpha of the last row of
  * metrics, which every rank and every checkpoint has. So neither needs state of its own.
- * The control variate also changes here: after finetune.decay_rounds it is at most 1 + alpha. */
+ * After finetune.decay_rounds, either the control variate is limited or the refreshes end. */
 #include <math.h>
 #include <string.h>
 
@@ -19,13 +19,21 @@ static bool has_targets(const orw_loop_settings *settings) {
     return settings->weight.target_ess != 0 || settings->target_distance != 0 || settings->weight.best_of != 0;
 }
 
+/* Each refresh multiplies the distribution by the weights, even at a low learning rate, and only a target stops that.
+ * The paper's loss, which has no control variate, and the losses of other papers keep their own loops. */
+int orw_refreshed_rounds(const orw_finetune_state *state) {
+    const orw_method *method = state->setup->method;
+    const bool rests =
+        state->settings.weight.best_of == 0 && orw_method_is_weighted_flow(method) && method->control_variate > 0;
+    return rests ? orw_cosine_rounds(state) : state->rounds;
+}
+
 /* On samples of the mean weight W, a refresh multiplies an error of the behaviour policy by b W / (W + alpha). Above 1,
  * the errors grow until some samples are noise. For raw weights W may be large, so only b = 1 is safe. */
 static double limited_control_variate(const orw_finetune_state *state, const orw_method *method) {
-    const orw_loop_settings *settings = &state->settings;
-    const double rounds = settings->decay_rounds;
-    const bool raw = method->normalise == ORW_NORMALISE_NONE && target_ess(settings, method) == 0;
-    const bool limited = method->limit != ORW_LIMIT_LOCAL && rounds > 0 && (double)state->round >= rounds;
+    const bool raw = method->normalise == ORW_NORMALISE_NONE && target_ess(&state->settings, method) == 0;
+    const bool late = state->round >= orw_cosine_rounds(state) && state->round < orw_refreshed_rounds(state);
+    const bool limited = late && method->limit != ORW_LIMIT_LOCAL;
     return limited ? fmin(method->control_variate, raw ? 1 : 1 + method->alpha) : method->control_variate;
 }
 

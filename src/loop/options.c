@@ -94,8 +94,9 @@ const orw_option orw_finetune_options[] = {
      ORW_STAGE_FINETUNE},
     {"finetune.decay_rounds", ORW_INT, "rounds", "0", 0, 1e9, NULL,
      "in a longer run, the cosine decay ends after this many rounds, and the learning rate then falls as 1 / step^2, "
-     "so more rounds do not change the earlier ones. From then on weight.control_variate is at most 1 + alpha, or 1 "
-     "for raw weights, unless its limit is local. 0: the decay ends with the run",
+     "so more rounds do not change the earlier ones. With weight.control_variate and without weight.best_of, methods "
+     "with the loss of orw then stop refreshing v_old. In other runs that variate is then at most 1 + alpha, or 1 for "
+     "raw weights, unless its limit is local. 0: the decay ends with the run",
      ORW_STAGE_FINETUNE},
     {"finetune.clamp", ORW_BOOL, "", "false", 0, 0, NULL,
      "cut the pixels of samples off at black and white, -1 and 1, before they are scored, learnt or measured, as the "

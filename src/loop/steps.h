@@ -22,6 +22,7 @@ orw_status orw_adapt_check(const orw_loop_settings *settings, const orw_method *
                            int groups);
 /* Sets state->method for this round, and the weights of the batch and of its pairs. Collective. */
 orw_status orw_adapt_and_weigh(orw_finetune_state *state);
+int orw_refreshed_rounds(const orw_finetune_state *state); /* v_old follows v after so many rounds, and then stays */
 /* What the method's functions get as `self`. Without targets it is the caller's own, which may be a member of a larger
  * structure. */
 const orw_method *orw_adapted_method(const orw_finetune_state *state);

@@ -264,7 +264,7 @@ orw_status orw_finetune_refresh(orw_finetune_state *state) {
     const int every = state->settings.behaviour.refresh;
     int64_t after = state->optimiser->step, before = after - state->sums.updates;
     ORW_CALL(orw_trainer_gather_average(&state->trainer));
-    if (orw_target_needs_base(state)) return ORW_OK;
+    if (orw_target_needs_base(state) || state->round >= orw_refreshed_rounds(state)) return ORW_OK;
     if (!state->setup->method->online || after / every == before / every) return ORW_OK;
     ORW_CALL(orw_replica_assign(&behaviour->weights, behaviour->average));
     behaviour->moved = memcmp(behaviour->field.values, state->setup->reference, P * sizeof(float)) != 0;

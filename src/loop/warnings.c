@@ -46,7 +46,7 @@ static int64_t refreshes_of(const orw_finetune_state *state) {
     const int every = state->settings.behaviour.refresh > state->settings.updates_per_round
                           ? state->settings.behaviour.refresh
                           : state->settings.updates_per_round;
-    return (int64_t)state->rounds * state->settings.updates_per_round / every;
+    return (int64_t)orw_refreshed_rounds(state) * state->settings.updates_per_round / every;
 }
 
 /* Once, before a long run: the limit would do it good. Without alpha the places where errors grow soon have no samples;

@@ -63,16 +63,30 @@ run decaying --out longer
 is "$status $(grep -c 'changed while' tap.err)" "0 0" "and is not reported as changed"
 "$ORW_ROOT/analysis/steps.pl" export judge --out longer
 is "$(perl -I"$ORW_ROOT/analysis/lib" -MRepro::Runs=read_experiment -e 'print scalar @{ read_experiment("longer", "adaptive")->{settings} }')" 1 "nor left out of the analysis"
-same_gradients() { # same_gradients NORMALISE B1 B2 B3: by round, do neighbours agree? The model stands still, so only b changes the gradient.
-    for b in "$2" "$3" "$4"; do
-        decaying --out "$1$b" --set "weight.normalise=$1" --set "weight.control_variate=$b" --set finetune.rate=1e-20 --set weight.target_ess=0 \
-            --set finetune.target_distance=0 > log 2>&1
-        column "$1$b" gradient_norm | tr ' ' '\n' > "gradients$b"
+same_gradients() { # same_gradients METHOD B1 B2 B3 OPTION...: by round, do neighbours agree? The model stands still, so only b changes the gradient.
+    method=$1 values="$2 $3 $4"
+    shift 4
+    rm -rf still*
+    for b in $values; do
+        decaying --out "still$b" --set "run.main.method=$method" --set "weight.control_variate=$b" --set finetune.rate=1e-20 --set weight.target_ess=0 \
+            --set finetune.target_distance=0 "$@" > log 2>&1
+        column "still$b" gradient_norm "$method" | tr ' ' '\n' > "still$b.txt"
     done
-    paste "gradients$2" "gradients$3" "gradients$4" | awk '{ print ($1 == $2) ($2 == $3) }' | xargs
+    paste still*.txt | awk '{ print ($1 == $2) ($2 == $3) }' | xargs
 }
-is "$(same_gradients mean 1.09 1.1 2)" "00 00 01 01 01" "after that decay, the control variate is at most 1 + alpha"
-is "$(same_gradients none 0.99 1 2)" "00 00 01 01 01" "or 1 for raw weights"
+is "$(same_gradients orw 1.09 1.10 2.00 --set weight.best_of=4)" "00 00 01 01 01" "after that decay, the control variate under a target is at most 1 + alpha"
+is "$(same_gradients trajectory 0.9 1.0 2.0 --set weight.normalise=none --set finetune.minibatch=0)" "00 00 01 01 01" "or 1 for raw weights"
+is "$(same_gradients orw 1.09 1.10 2.00)" "00 00 00 00 00" "the paper's loss without a target keeps it"
+refreshed() { # refreshed FOLDER ROUNDS OPTION...: is v_old the policy at the end? A checkpoint then stores it once.
+    out=$1 rounds=$2
+    shift 2
+    decaying --out "$out" --set "finetune.rounds=$rounds" --set checkpoint.keep=true "$@" > log 2>&1 &&
+        "$orw" info "$out"/adaptive/runs/*-seed1/state.h5 | grep -c 'same.behaviour *average'
+}
+is "$(refreshed decay 2 --set weight.control_variate=1) $(refreshed resting 3 --set weight.control_variate=1)" "1 0" "since there v_old follows the policy only until the decay ends"
+is "$(refreshed aiming 3 --set weight.control_variate=1 --set weight.best_of=4 --set weight.base_samples=20) $(refreshed paper 3)" "1 1" \
+    "unlike under a target, or with the paper's loss"
+is "$(refreshed other 3 --set weight.control_variate=1 --set run.main.method=nft)" 1 "or with a loss that ignores the control variate"
 fails 'finetune.final_share: found 0' "a decay to 0 would waste the later rounds" decaying --out refused --set finetune.final_share=0
 
 fails 'finetune.target_distance.*alpha' "alpha cannot start from 0" tune --out refused --set run.main.alpha=0
