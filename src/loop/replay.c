@@ -42,8 +42,11 @@ static orw_status append(orw_finetune_state *state, const orw_batch *pool, int e
     const float *x1 = orw_pool_rows(state->samples.x1) + sample * D;
     const double head[X1] = {[BEST_OF] = state->settings.weight.best_of,
                              [PROMPT] = (pool->turn + entry) % MAX(1, state->setup->conditions.count)};
-    for (size_t i = 0; i < X1 + D; i++)
-        ORW_CALL(orw_table_append(state->replay, &(double){i < X1 ? head[i] : x1[i - X1]}));
+    for (int i = 0; i < X1; i++) ORW_CALL(orw_table_append(state->replay, head + i));
+    for (size_t i = 0; i < D; i++) {
+        const double number = x1[i];
+        ORW_CALL(orw_table_append(state->replay, &number));
+    }
     return ORW_OK;
 }
 

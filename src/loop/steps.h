@@ -48,6 +48,13 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
 /* By finetune.patience and the table "metrics": has the run reached its target, and ceased to improve? */
 bool orw_target_is_at_rest(const orw_finetune_state *state);
 
+/* ---- importance.c ---- */
+
+/* chosen[count] are entries of the pool, and factor[count] what each counts, so that the sum of factor f(chosen) has
+ * the sum of f over the pool as its expectation when `offset` is uniform in (0, 1). Entries that are left out, or
+ * whose loss is 0 whatever v is, are never chosen; if all are so, all factors are 0. */
+void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, int count, int *chosen, float *factor);
+
 /* ---- minibatch.c: an update on a few samples, chosen by weight (finetune.minibatch). Not collective. ---- */
 
 /* What one shard learns from in one update. Borrowed. */
@@ -61,11 +68,6 @@ typedef struct orw_train_batch {
     const float *factor;                 /* [count], of the errors that no weight multiplies; NULL: all 1 */
     const uint8_t *left_out;             /* [count]; NULL: none is */
 } orw_train_batch;
-
-/* chosen[count] are entries of the pool, and factor[count] what each counts, so that the sum of factor f(chosen) has
- * the sum of f over the pool as its expectation when `offset` is uniform in (0, 1). Entries that are left out, or
- * whose loss is 0 whatever v is, are never chosen; if all are so, all factors are 0. */
-void orw_choose_by_weight(const orw_batch *pool, double alpha, double offset, int count, int *chosen, float *factor);
 
 typedef struct orw_minibatch orw_minibatch;
 orw_status orw_minibatch_check(const orw_loop_settings *settings, const orw_method *method, const orw_plan *plan);
