@@ -80,7 +80,7 @@ static orw_status evaluate_in_turn(orw_finetune_state *state) {
 static void show_progress(const orw_finetune_state *state, orw_progress *progress) {
     char note[64];
     const double unscored = orw_unscored_share(state->setup->rewards, state->batch);
-    snprintf(note, sizeof note, "reward %.3f", orw_table_get(state->metrics, -1, "reward_mean"));
+    snprintf(note, sizeof note, "reward %.4g", orw_table_get(state->metrics, -1, "reward_mean"));
     if (unscored > 0) orw_append(note, sizeof note, ", %.1f %% unscored", 100 * unscored);
     progress->total = state->rounds;
     orw_progress_update(progress, (int)state->round, note);

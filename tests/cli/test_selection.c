@@ -7,7 +7,7 @@
 #include "../scratch.h"
 #include "../tap.h"
 
-enum { COUNT = 1000, SIDE = 2, D = SIDE * SIDE };
+enum { ASKED = 16, COUNT = 1000, SIDE = 2, D = SIDE * SIDE };
 
 typedef struct stored {
     float x[COUNT][D], unscored[COUNT];
@@ -36,7 +36,7 @@ static orw_status compare(const orw_comm *comm, const stored *base, const stored
     snprintf(run->folder, sizeof run->folder, "%s", scratch("tuned"));
     ORW_CALL(write_evaluation(comm, "base", base));
     ORW_CALL(write_evaluation(comm, "tuned", tuned));
-    return orw_tune_select(run, selection);
+    return orw_tune_select(run, ASKED, selection);
 }
 
 static double mean_brightness(const char *path) {
@@ -96,12 +96,42 @@ static void test_files(const orw_comm *comm) {
     ok(fabs(others - 0.5) < 0.05, "and the tuned ones are not: %.2f", others);
 }
 
+/* The summary's lines, if the base model's scores take so many levels and the tuned ones lie at one quantile. */
+static bool says(const orw_comm *comm, int levels, double quantile, const char *words) {
+    ORW_LOCAL(orw_tune_selection_clear) tune_selection selection = {0};
+    ORW_LOCAL(orw_dictionary_destroy) orw_dictionary *keys = NULL;
+    static stored base, tuned;
+    tune_run run = {.quality = "judged"};
+    char text[2048] = "";
+    for (int i = 0; i < COUNT; i++) {
+        set_sample(&base, i, i % 2, floor(levels * pow((double)i / COUNT, 8)));
+        set_sample(&tuned, i, i % 2, floor(levels * pow(quantile, 8)));
+    }
+    FILE *to = fmemopen(text, sizeof text, "w");
+    if (orw_dictionary_create(&keys) != ORW_OK || orw_dictionary_set(keys, "weight.best_of", "%d", ASKED) != ORW_OK ||
+        compare(comm, &base, &tuned, &run, &selection) != ORW_OK ||
+        orw_tune_print_selection(to, &(tune_settings){.keys = keys}, &run) != ORW_OK)
+        abort();
+    fclose(to);
+    return strstr(text, words);
+}
+
+static void test_remarks(const orw_comm *comm) {
+    enum { FINE = 1000000 };
+    ok(says(comm, 2, 0.97, "Tied scores"), "a rare pass explains a run beyond its target");
+    ok(!says(comm, 2, 0.5, "Tied scores"), "but not one that is below it");
+    ok(!says(comm, FINE, 0.97, "Tied scores"), "and ties are not blamed where the best scores have none");
+    ok(says(comm, FINE, 0.992, "to compare their quality"), "the best of 120 among 1,000 are too few for a judge");
+    ok(!says(comm, FINE, 0.97, "too few"), "the best of 30 are enough");
+}
+
 int main(int argc, char **argv) {
     orw_comm *comm = NULL;
     if (orw_comm_begin(&argc, &argv, &comm) != ORW_OK) return ORW_EXIT_ERROR;
     test_failures(comm);
     test_skipped(comm);
     test_files(comm);
+    test_remarks(comm);
     const int failed = done_testing();
     return orw_comm_end(&comm, ORW_OK) || failed;
 }

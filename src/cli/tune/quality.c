@@ -14,7 +14,7 @@
 #include "program/driver.h"
 #include "selection.h"
 
-enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128, FEWEST_SELECTED = 24 }; /* samples that say something */
+enum { FEWEST = 48, FEWEST_FOR_DISTANCE = 128 }; /* samples that say something */
 enum { MOST_FOR_DISTANCE = 64 };
 
 /* Judges that come with the source, by the data that a base model was tested on. */
@@ -161,8 +161,9 @@ static int judge_with_selection(judging self, const tune_settings *settings, con
     const char *folder = self.run->folder;
     const char *selected = ORW_FORMAT("%s/selected.npy", folder), *tuned = ORW_FORMAT("%s/tuned.npy", folder);
     const char *as_data[] = {ORW_FORMAT("npy:%s", selected), ORW_FORMAT("npy:%s", tuned)};
-    int status = orw_tune_best_of(settings) ? orw_cli_status(orw_tune_select(self.run, &selection)) : 0;
-    if (status == 0 && selection.effective >= FEWEST_SELECTED) {
+    const int asked = orw_tune_best_of(settings);
+    int status = asked ? orw_cli_status(orw_tune_select(self.run, asked, &selection)) : 0;
+    if (status == 0 && selection.effective >= TUNE_FEWEST_JUDGED) {
         status = orw_cli_status(orw_tune_write_selected(self.run, &selection, selected, tuned));
         self.files[SELECTED] = as_data[0];
         self.files[TUNED] = as_data[1];

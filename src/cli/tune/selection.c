@@ -76,6 +76,11 @@ static void find_best_of(const rank *ranks, double wins, tune_selection *self) {
     self->best_of = low;
 }
 
+/* A target asks for the win rate n / (n + 1). Where base samples tie, selection needs more than n of them for that. */
+static bool ties_raise(const rank *ranks, double n, tune_selection *self) {
+    return 1 - select_best(ranks, n, self) > 1.5 / (n + 1);
+}
+
 static double element_of(const tune_evaluation *of, int i, size_t d) {
     const size_t at = of->samples[i].index * of->D + d;
     return of->arrays ? (double)of->arrays->rows[at] : (double)of->pictures.pixels[at];
@@ -116,7 +121,7 @@ orw_status orw_tune_print_diversity(FILE *to, const char *name, const char *whos
     return ORW_OK;
 }
 
-orw_status orw_tune_select(const tune_run *run, tune_selection *selection) {
+orw_status orw_tune_select(const tune_run *run, int asked, tune_selection *selection) {
     ORW_LOCAL(orw_tune_evaluation_clear) tune_evaluation base = {0}, tuned = {0};
     *selection = (tune_selection){.variance = NAN};
     ORW_CALL(orw_tune_read_evaluation(ORW_FORMAT("%s/../base", run->folder), &base));
@@ -128,7 +133,9 @@ orw_status orw_tune_select(const tune_run *run, tune_selection *selection) {
     if (!ranks || !selection->chance) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     selection->count = base.count;
     for (int i = 0; i < base.count; i++) ranks[i] = rank_of(&base, base.samples[i]);
+    const bool raised = asked && ties_raise(ranks, asked, selection);
     find_best_of(ranks, wins, selection);
+    selection->beyond = raised && selection->best_of > asked;
     double squares = 0;
     for (int i = 0; i < base.count; i++) squares += selection->chance[i] * selection->chance[i];
     selection->effective = 1 / squares;
@@ -177,7 +184,7 @@ int orw_tune_best_of(const tune_settings *settings) {
 orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, const tune_run *run) {
     ORW_LOCAL(orw_tune_selection_clear) tune_selection found = {0};
     const int asked = orw_tune_best_of(settings);
-    ORW_CALL(orw_tune_select(run, &found));
+    ORW_CALL(orw_tune_select(run, asked, &found));
     if (found.best_of == 0) return ORW_OK;
     const char *reached = ORW_FORMAT("%.*f", found.best_of < 9.95, found.best_of);
     fprintf(to, "%-15sa tuned sample wins as often as the best of %s%s base samples%s\n", "selection",
@@ -187,11 +194,13 @@ orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, con
                 "%-15sselecting the best of %s, without tuning, leaves %.0f%% of the base model's variance (from "
                 "about %.0f samples)\n",
                 "", reached, 100 * found.variance, found.effective);
-    else
-        fprintf(to,
-                "%-15stoo few base samples are as good, so there is no comparison; look at the tuned ones for flaws\n",
-                "");
+    if (!isfinite(found.variance) || (*run->quality && found.effective < TUNE_FEWEST_JUDGED))
+        fprintf(to, "%-15stoo few base samples are as good to compare %s; look at the tuned ones for flaws\n", "",
+                isfinite(found.variance) ? "their quality" : "with");
     if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
+    if (found.beyond)
+        fprintf(to, "%-15sTied scores took the run beyond --best-of. If the samples have flaws, try a smaller one.\n",
+                "");
     if (found.collapsed)
         fprintf(to, "%-15sLess than half of %s variance is left. Look for mode collapse, and %s.\n", "",
                 isfinite(found.variance) ? "selection's" : "the base model's",
