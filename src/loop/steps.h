@@ -48,6 +48,11 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
 /* By finetune.patience and the table "metrics": has the run reached its target, and ceased to improve? */
 bool orw_target_is_at_rest(const orw_finetune_state *state);
 
+/* ---- ties.c ---- */
+
+/* The N, at least n, at which the best of N base samples has the win rate n / (n + 1). Sorts their rewards. */
+double orw_best_of_despite_ties(double *rewards, int count, double n);
+
 /* ---- importance.c ---- */
 
 /* chosen[count] are entries of the pool, and factor[count] what each counts, so that the sum of factor f(chosen) has

@@ -5,6 +5,7 @@
  * therefore begins on the base model's own samples, if they can be weighted to the target, and refreshes only at the
  * end, to make up for what the network has failed to learn from them. */
 #include <gsl/gsl_sort.h>
+#include <gsl/gsl_statistics_double.h>
 #include <math.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -97,15 +98,37 @@ orw_status orw_target_collect(orw_finetune_state *state) {
 }
 
 /* F: the share of the prompt's base samples that a reward beats. Ties count half, and so does the sample itself, which
- * keeps F above 0. */
-static double win_rate(const orw_table *base, int prompt, double reward) {
-    double wins = 0.5, count = 1;
+ * keeps F above 0. `width` becomes the number of base samples with that reward, and at least 1. */
+static double win_rate(const orw_table *base, int prompt, double reward, double *width) {
+    double below = 0, equal = 0, count = 1;
     for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS) {
         if (row[PROMPT] != prompt || isnan(row[REWARD])) continue;
-        wins += (row[REWARD] < reward) + 0.5 * (row[REWARD] == reward);
+        below += row[REWARD] < reward;
+        equal += row[REWARD] == reward;
         count++;
     }
-    return wins / count;
+    *width = fmax(equal, 1);
+    return (below + 0.5 * equal + 0.5) / count;
+}
+
+/* The N that the ties of this prompt's base samples call for. `room` holds their rewards. */
+static double best_of_for(const orw_finetune_state *state, int prompt, double *room) {
+    const orw_table *base = state->base_rewards;
+    int count = 0;
+    for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS)
+        if (row[PROMPT] == prompt && !isnan(row[REWARD])) room[count++] = row[REWARD];
+    return orw_best_of_despite_ties(room, count, state->settings.weight.best_of);
+}
+
+/* Samples first, first + step, ... are weighted together, to the median N of their prompts. */
+static orw_status find_best_of(const orw_finetune_state *state, const orw_batch *batch, int first, int step,
+                               double *n) {
+    const int prompts = step > 1 ? 1 : MIN(prompts_of(state), batch->plan.batch);
+    ORW_LOCAL(orw_free) double *each = calloc((size_t)(prompts + state->base_rewards->rows), sizeof *each);
+    if (!each) return orw_error(ORW_ERR_SYSTEM, "no memory to rank the base model's rewards");
+    for (int k = 0; k < prompts; k++) each[k] = best_of_for(state, prompt_of(state, batch, first + k), each + prompts);
+    *n = gsl_stats_median(each, 1, (size_t)prompts);
+    return ORW_OK;
 }
 
 /* ---------------------------------------------------------------- weights --------------------------------------- */
@@ -115,11 +138,24 @@ typedef struct group {
     int count;
     double *f, *sample; /* [count]; the sample's index in the batch */
     double *log_ratio;  /* [count] of the target's density to the group's, but for a constant */
+    double *width;      /* by index in the batch, as win_rate gives it */
 } group;
 
-/* Where the stretch of F begins that is nearer to sample i than to any other. */
+static double width_of(const group *self, int i) {
+    return self->width[(int)self->sample[i]];
+}
+
+/* Where the stretch of F begins that sample i stands for. Halfway between two values of F, a rare reward would get a
+ * part of the common one below it, and lead the run away from the base model's samples. */
 static double edge(const group *self, int i) {
-    return i == 0 ? 0 : i == self->count ? 1 : (self->f[i - 1] + self->f[i]) / 2;
+    if (i == 0 || i == self->count) return i > 0;
+    const double lower = width_of(self, i - 1), upper = width_of(self, i);
+    return (upper * self->f[i - 1] + lower * self->f[i]) / (lower + upper);
+}
+
+/* Do samples i - 1 and i have a reward that base samples tie at? No edge lies between them then. */
+static bool is_within_tie(const group *self, int i) {
+    return i > 0 && i < self->count && self->f[i - 1] == self->f[i] && width_of(self, i) > 1;
 }
 
 /* A sample, those that tie with it and its neighbours share the target's probability of their stretch of F, in
@@ -129,7 +165,9 @@ static void set_log_ratios(group *self, double n) {
     for (int low = 0, high = 0; low < self->count; low = high) {
         while (high < self->count && self->f[high] == self->f[low]) high++;
         const int middle = (low + high) / 2;
-        const int from = MAX(0, MIN(low, middle - reach)), to = MIN(self->count, MAX(high, middle + reach + 1));
+        int from = MAX(0, MIN(low, middle - reach)), to = MIN(self->count, MAX(high, middle + reach + 1));
+        while (is_within_tie(self, from)) from++;
+        while (is_within_tie(self, to)) to--;
         const double log_probability = n * log(edge(self, to)) + log1p(-pow(edge(self, from) / edge(self, to), n));
         const double top = self->f[to - 1]; /* densities relative to its own cannot all underflow */
         double densities = 0;
@@ -171,21 +209,23 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
     if (on_base) share = orw_target_base_ess(state);
     const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups && !on_base ? batch->groups : 1;
     const double n = state->settings.weight.best_of;
-    ORW_LOCAL(orw_free) double *room = calloc((size_t)size, 3 * sizeof *room);
+    ORW_LOCAL(orw_free) double *room = calloc((size_t)size, 4 * sizeof *room);
     if (!room) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
     state->target.win_rate = state->target.short_share = batch->tau = 0;
     for (int g = 0; g < groups; g++) {
-        group own = {.f = room, .sample = room + size, .log_ratio = room + 2L * size};
-        double wins = 0;
+        group own = {.f = room, .sample = room + size, .log_ratio = room + 2L * size, .width = room + 3L * size};
+        double wins = 0, selected = 0;
         for (int i = g; i < size; i += groups) {
             batch->weight[i] = 0;
             if (batch->left_out[i]) continue;
-            own.f[own.count] = win_rate(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i));
+            own.f[own.count] =
+                win_rate(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i), own.width + i);
             wins += own.f[own.count];
             own.sample[own.count++] = i;
         }
         gsl_sort2(own.f, 1, own.sample, 1, (size_t)own.count);
-        set_log_ratios(&own, n);
+        ORW_CALL(find_best_of(state, batch, g, groups, &selected));
+        set_log_ratios(&own, selected);
         const double tau = temper(&own, share, batch->weight);
         batch->tau += tau / groups;
         if (own.count) state->target.win_rate += wins / orw_batch_present(batch);

@@ -113,10 +113,32 @@ static void test_rewards(fixture *self) {
     for (int p = 0; p < 2; p++) ok(fabs(w.mean_log[p] + 1.0 / N) < 0.005, "each to its own target: %g", w.mean_log[p]);
     ok(weigh(self, passes, 1, 1, 0.5, &w) == ORW_OK && w.weight[0] < 1e-4 && w.weight[BATCH / 2] == w.weight[BATCH - 1],
        "samples that tie at the top share the weight");
-    ok(weigh(self, passes_rarely, 1, N, 0.5, &w) == ORW_OK && w.weight[0] < 0.05,
-       "a rare pass is pursued beyond selection's 56%%, since failures tie with most base samples: %g", w.weight[0]);
+    ok(weigh(self, passes_rarely, 1, N, 0.5, &w) == ORW_OK && fabs(1 - 0.44 * w.weight[0] - 0.932) < 0.005,
+       "a rare pass is pursued from selection's 56%% to the 93%% that win 16 of 17 comparisons: %g",
+       1 - 0.44 * w.weight[0]);
     ok(weigh(self, fails_low, 1, 8, 0.5, &w) == ORW_OK && w.weight[0] < 0.01 && w.weight[BATCH - 1] > 1,
        "a failure ranks last, whatever stands for it");
+}
+
+/* The base model's samples have the first three grades, and none has the fourth. */
+static const double grades[] = {0, 0.5, 0.9, 0.999, 1};
+
+static double graded(int prompt, double quantile) {
+    (void)prompt;
+    return (quantile > grades[1]) + (quantile > grades[2]) + (quantile > grades[3]);
+}
+
+/* The best of 31 wins 16 of 17 comparisons. It has the fourth grade in 3%, or 8% as far as 400 base samples tell. */
+static void test_grades(fixture *self) {
+    for (const double *from = (const double[]){10, 20, 40, 0}; *from; from++) {
+        weighed w = {0};
+        double share[4] = {0}, wins = 0;
+        const bool made = weigh(self, graded, 1, *from, 0.01, &w) == ORW_OK;
+        for (int i = 0; i < BATCH; i++) share[(int)graded(0, quantile_of(i, 1, *from))] += w.weight[i] / BATCH;
+        for (int k = 0; k < 4; k++) wins += share[k] * (grades[k] + grades[k + 1]) / 2;
+        ok(made && fabs(wins - N / (N + 1.0)) < 0.005, "from the best of %g, the weights win %g", *from, wins);
+        ok(share[3] < 0.09, "a grade that the base model hardly gets has %g of them", share[3]);
+    }
 }
 
 static double sparse(int prompt, double quantile) {
@@ -146,6 +168,7 @@ static void tests(fixture *self) {
     test_tau(self);
     test_overdone(self);
     test_rewards(self);
+    test_grades(self);
     test_first_success(self);
     test_many_prompts(self);
 }

@@ -1,4 +1,4 @@
-"""Rewards for digits.py. The defaults of `orw tune` were tuned on `symmetry`, `bold`, `slant`, `left`, `noisy` and `rare`."""
+"""Rewards for digits.py. The defaults of `orw tune` were tuned on `symmetry`, `bold`, `slant`, `left`, `noisy`, `rare` and `graded`."""
 from __future__ import annotations
 
 import zlib
@@ -55,3 +55,13 @@ def top(images: NDArray[np.float32]) -> NDArray[np.float32]:
 def narrow(images: NDArray[np.float32]) -> NDArray[np.float32]:
     """Few columns have ink. A whole number, so there are many ties."""
     return np.asarray(-(ink(images).max(axis=1) > 0.5).sum(axis=1), np.float32)
+
+
+def graded(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    """There is more ink at the left than at the right, in a few grades. About one base sample in 45 has 1, and one in 6,000 has 2."""
+    return np.asarray(np.round(12 * (images[:, :, :14] - images[:, :, 14:]).mean(axis=(1, 2, 3))), np.float32)
+
+
+def stars(images: NDArray[np.float32]) -> NDArray[np.float32]:
+    """`hollow`, in a few grades."""
+    return np.asarray(np.round(5 * hollow(images)), np.float32)
