@@ -5,7 +5,6 @@
  * therefore begins on the base model's own samples, if they can be weighted to the target, and refreshes only at the
  * end, to make up for what the network has failed to learn from them. */
 #include <gsl/gsl_sort.h>
-#include <gsl/gsl_statistics_double.h>
 #include <math.h>
 #include <stdlib.h>
 #include <sys/param.h>
@@ -97,9 +96,14 @@ orw_status orw_target_collect(orw_finetune_state *state) {
     return ORW_OK;
 }
 
-/* F: the share of the prompt's base samples that a reward beats. Ties count half, and so does the sample itself, which
- * keeps F above 0. `width` becomes the number of base samples with that reward, and at least 1. */
-static double win_rate(const orw_table *base, int prompt, double reward, double *width) {
+/* A reward among the base samples of its prompt. */
+typedef struct rank {
+    double f;     /* the share that it beats. Ties count half, and so does the sample itself, which keeps F above 0 */
+    double width; /* how many have that reward, and at least 1 */
+    double count; /* how many there are, with the sample itself */
+} rank;
+
+static rank rank_of(const orw_table *base, int prompt, double reward) {
     double below = 0, equal = 0, count = 1;
     for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS) {
         if (row[PROMPT] != prompt || isnan(row[REWARD])) continue;
@@ -107,27 +111,21 @@ static double win_rate(const orw_table *base, int prompt, double reward, double 
         equal += row[REWARD] == reward;
         count++;
     }
-    *width = fmax(equal, 1);
-    return (below + 0.5 * equal + 0.5) / count;
+    return (rank){(below + 0.5 * equal + 0.5) / count, fmax(equal, 1), count};
 }
 
-/* The N that the ties of this prompt's base samples call for. `room` holds their rewards. */
-static double best_of_for(const orw_finetune_state *state, int prompt, double *room) {
+/* best_of[prompts_of(state)] become the N that ties call for, for the prompts of this batch. */
+static orw_status find_best_of(const orw_finetune_state *state, const orw_batch *batch, double *best_of) {
     const orw_table *base = state->base_rewards;
-    int count = 0;
-    for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS)
-        if (row[PROMPT] == prompt && !isnan(row[REWARD])) room[count++] = row[REWARD];
-    return orw_best_of_despite_ties(room, count, state->settings.weight.best_of);
-}
-
-/* Samples first, first + step, ... are weighted together, to the median N of their prompts. */
-static orw_status find_best_of(const orw_finetune_state *state, const orw_batch *batch, int first, int step,
-                               double *n) {
-    const int prompts = step > 1 ? 1 : MIN(prompts_of(state), batch->plan.batch);
-    ORW_LOCAL(orw_free) double *each = calloc((size_t)(prompts + state->base_rewards->rows), sizeof *each);
-    if (!each) return orw_error(ORW_ERR_SYSTEM, "no memory to rank the base model's rewards");
-    for (int k = 0; k < prompts; k++) each[k] = best_of_for(state, prompt_of(state, batch, first + k), each + prompts);
-    *n = gsl_stats_median(each, 1, (size_t)prompts);
+    ORW_LOCAL(orw_free) double *rewards = calloc((size_t)base->rows + 1, sizeof *rewards);
+    if (!rewards) return orw_error(ORW_ERR_SYSTEM, "no memory to rank the base model's rewards");
+    for (int i = 0; i < MIN(prompts_of(state), batch->plan.batch); i++) {
+        const int prompt = prompt_of(state, batch, i);
+        int count = 0;
+        for (const double *row = base->values; row < base->values + base->rows * COLUMNS; row += COLUMNS)
+            if (row[PROMPT] == prompt && !isnan(row[REWARD])) rewards[count++] = row[REWARD];
+        best_of[prompt] = orw_best_of_despite_ties(rewards, count, state->settings.weight.best_of);
+    }
     return ORW_OK;
 }
 
@@ -138,11 +136,11 @@ typedef struct group {
     int count;
     double *f, *sample; /* [count]; the sample's index in the batch */
     double *log_ratio;  /* [count] of the target's density to the group's, but for a constant */
-    double *width;      /* by index in the batch, as win_rate gives it */
+    const rank *ranks;  /* by index in the batch; NULL: they are of several F, whose ties overlap and are ignored */
 } group;
 
 static double width_of(const group *self, int i) {
-    return self->width[(int)self->sample[i]];
+    return self->ranks ? self->ranks[(int)self->sample[i]].width : 1;
 }
 
 /* Where the stretch of F begins that sample i stands for. Halfway between two values of F, a rare reward would get a
@@ -177,6 +175,13 @@ static void set_log_ratios(group *self, double n) {
     }
 }
 
+/* The base model's samples are uniform in every F, so their ratio is the mean of the target's density over a stretch.
+ * It is scaled as if no reward lay above the base samples, so that all prompts get the same weight. */
+static double log_ratio_on_base(rank r, double n) {
+    const double width = r.width / r.count, high = r.f + width / 2, top = 1 - 0.5 / r.count;
+    return n * log(fmin(1, high / top)) + log1p(-pow(fmax(0, 1 - width / high), n)) - log(width);
+}
+
 /* Sets the weights to the ratios to the power tau, with a mean of 1. Returns their effective sample size's share. */
 static double set_weights(const group *self, double tau, float *weights) {
     double top = -INFINITY, sum = 0, squares = 0;
@@ -204,28 +209,34 @@ static double temper(const group *self, double least_share, float *weights) {
 }
 
 orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double share) {
-    enum { FEWEST = 16 };                                /* samples that estimate a density */
-    const bool on_base = orw_target_base_ess(state) > 0; /* there F is uniform under every prompt */
+    enum { FEWEST = 16 }; /* samples that estimate a density */
+    const bool on_base = orw_target_base_ess(state) > 0;
     if (on_base) share = orw_target_base_ess(state);
     const int size = batch->plan.batch, groups = size >= FEWEST * batch->groups && !on_base ? batch->groups : 1;
     const double n = state->settings.weight.best_of;
-    ORW_LOCAL(orw_free) double *room = calloc((size_t)size, 4 * sizeof *room);
-    if (!room) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
+    const bool mixed = groups < prompts_of(state);
+    ORW_LOCAL(orw_free) double *room = calloc((size_t)size, 3 * sizeof *room);
+    ORW_LOCAL(orw_free) double *best_of = calloc((size_t)prompts_of(state), sizeof *best_of);
+    ORW_LOCAL(orw_free) rank *ranks = calloc((size_t)size, sizeof *ranks);
+    if (!room || !best_of || !ranks) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
+    ORW_CALL(find_best_of(state, batch, best_of));
     state->target.win_rate = state->target.short_share = batch->tau = 0;
     for (int g = 0; g < groups; g++) {
-        group own = {.f = room, .sample = room + size, .log_ratio = room + 2L * size, .width = room + 3L * size};
-        double wins = 0, selected = 0;
+        group own = {.f = room, .sample = room + size, .log_ratio = room + 2L * size, .ranks = mixed ? NULL : ranks};
+        double wins = 0;
         for (int i = g; i < size; i += groups) {
             batch->weight[i] = 0;
             if (batch->left_out[i]) continue;
-            own.f[own.count] =
-                win_rate(state->base_rewards, prompt_of(state, batch, i), reward_of(state, batch, i), own.width + i);
-            wins += own.f[own.count];
+            const int prompt = prompt_of(state, batch, i);
+            ranks[i] = rank_of(state->base_rewards, prompt, reward_of(state, batch, i));
+            wins += own.f[own.count] = ranks[i].f;
+            if (mixed && on_base) own.log_ratio[own.count] = log_ratio_on_base(ranks[i], best_of[prompt]);
             own.sample[own.count++] = i;
         }
-        gsl_sort2(own.f, 1, own.sample, 1, (size_t)own.count);
-        ORW_CALL(find_best_of(state, batch, g, groups, &selected));
-        set_log_ratios(&own, selected);
+        if (!mixed || !on_base) {
+            gsl_sort2(own.f, 1, own.sample, 1, (size_t)own.count);
+            set_log_ratios(&own, mixed ? n : best_of[prompt_of(state, batch, g)]);
+        }
         const double tau = temper(&own, share, batch->weight);
         batch->tau += tau / groups;
         if (own.count) state->target.win_rate += wins / orw_batch_present(batch);

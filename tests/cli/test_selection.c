@@ -96,6 +96,11 @@ static void test_files(const orw_comm *comm) {
     ok(fabs(others - 0.5) < 0.05, "and the tuned ones are not: %.2f", others);
 }
 
+/* The best scores are rare, or with negative levels common. */
+static double score_at(double quantile, int levels) {
+    return floor(abs(levels) * pow(quantile, levels > 0 ? 8 : 1));
+}
+
 /* The summary's lines, if the base model's scores take so many levels and the tuned ones lie at one quantile. */
 static bool says(const orw_comm *comm, int levels, double quantile, const char *words) {
     ORW_LOCAL(orw_tune_selection_clear) tune_selection selection = {0};
@@ -104,8 +109,8 @@ static bool says(const orw_comm *comm, int levels, double quantile, const char *
     tune_run run = {.quality = "judged"};
     char text[2048] = "";
     for (int i = 0; i < COUNT; i++) {
-        set_sample(&base, i, i % 2, floor(levels * pow((double)i / COUNT, 8)));
-        set_sample(&tuned, i, i % 2, floor(levels * pow(quantile, 8)));
+        set_sample(&base, i, i % 2, score_at((double)i / COUNT, levels));
+        set_sample(&tuned, i, i % 2, score_at(quantile, levels));
     }
     FILE *to = fmemopen(text, sizeof text, "w");
     if (orw_dictionary_create(&keys) != ORW_OK || orw_dictionary_set(keys, "weight.best_of", "%d", ASKED) != ORW_OK ||
@@ -120,8 +125,9 @@ static void test_remarks(const orw_comm *comm) {
     enum { FINE = 1000000 };
     ok(says(comm, 2, 0.97, "Tied scores"), "a rare pass explains a run beyond its target");
     ok(!says(comm, 2, 0.5, "Tied scores"), "but not one that is below it");
+    ok(!says(comm, -2, 0.99, "Tied scores"), "nor one that always gets the best score, as selection nearly does");
     ok(!says(comm, FINE, 0.97, "Tied scores"), "and ties are not blamed where the best scores have none");
-    ok(says(comm, FINE, 0.992, "to compare their quality"), "the best of 120 among 1,000 are too few for a judge");
+    ok(says(comm, FINE, 0.992, "no comparison of quality"), "the best of 120 among 1,000 are too few for a judge");
     ok(!says(comm, FINE, 0.97, "too few"), "the best of 30 are enough");
 }
 

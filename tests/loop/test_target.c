@@ -9,6 +9,7 @@ static const char *const settings[] = {"weight.best_of=16", NULL};
 typedef double (*reward_rule)(int prompt, double quantile);
 
 typedef struct weighed {
+    double base_ess; /* given */
     double tau, share, win_rate, short_share;
     double mean_log[BATCH]; /* weighted, of the quantile; by prompt */
     float weight[BATCH];
@@ -43,6 +44,7 @@ static orw_status weigh(fixture *self, reward_rule rule, int prompts, double bes
     const orw_finetune_setup setup = {.place = &place, .rewards = &rewards};
     orw_finetune_state state = {.setup = &setup, .batch = batch, .base_rewards = base};
     ORW_CALL(orw_loop_settings_read(self->config, &orw_method_orw, &state.settings));
+    state.settings.weight.base_ess = found->base_ess;
     batch->groups = prompts;
     score(batch, rule, 1);
     ORW_CALL(orw_target_collect(&state));
@@ -141,6 +143,25 @@ static void test_grades(fixture *self) {
     }
 }
 
+static double passes_by_prompt(int prompt, double quantile) {
+    return quantile > 0.9 - 0.2 * prompt;
+}
+
+static void test_ties_on_base(fixture *self) {
+    enum { PROMPTS = 4 };
+    weighed w = {.base_ess = 0.05};
+    ok(weigh(self, passes_by_prompt, PROMPTS, 1, 0.5, &w) == ORW_OK && w.tau == 1, "unequal prompts reach the target");
+    for (int p = 0; p < PROMPTS; p++) {
+        double all = 0, passed = 0;
+        for (int i = p; i < BATCH; i += PROMPTS) {
+            all += w.weight[i] / BATCH;
+            passed += passes_by_prompt(p, quantile_of(i, PROMPTS, 1)) * w.weight[i] / BATCH;
+        }
+        ok(fabs(all * PROMPTS - 1) < 0.01 && passed > 0.95 * all, "each has %g of the weight, and its passes %g", all,
+           passed);
+    }
+}
+
 static double sparse(int prompt, double quantile) {
     (void)prompt;
     return quantile > 1 - 0.25 / BATCH;
@@ -169,6 +190,7 @@ static void tests(fixture *self) {
     test_overdone(self);
     test_rewards(self);
     test_grades(self);
+    test_ties_on_base(self);
     test_first_success(self);
     test_many_prompts(self);
 }

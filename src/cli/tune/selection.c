@@ -77,8 +77,9 @@ static void find_best_of(const rank *ranks, double wins, tune_selection *self) {
 }
 
 /* A target asks for the win rate n / (n + 1). Where base samples tie, selection needs more than n of them for that. */
-static bool ties_raise(const rank *ranks, double n, tune_selection *self) {
-    return 1 - select_best(ranks, n, self) > 1.5 / (n + 1);
+static bool ties_raise(const rank *ranks, double n, double wins, tune_selection *self) {
+    const double margin = 1.25, lost = 1 - select_best(ranks, n, self);
+    return lost > margin / (n + 1) && lost > margin * (1 - wins);
 }
 
 static double element_of(const tune_evaluation *of, int i, size_t d) {
@@ -133,7 +134,7 @@ orw_status orw_tune_select(const tune_run *run, int asked, tune_selection *selec
     if (!ranks || !selection->chance) return orw_error(ORW_ERR_SYSTEM, "out of memory");
     selection->count = base.count;
     for (int i = 0; i < base.count; i++) ranks[i] = rank_of(&base, base.samples[i]);
-    const bool raised = asked && ties_raise(ranks, asked, selection);
+    const bool raised = asked && ties_raise(ranks, asked, wins, selection);
     find_best_of(ranks, wins, selection);
     selection->beyond = raised && selection->best_of > asked;
     double squares = 0;
@@ -194,9 +195,11 @@ orw_status orw_tune_print_selection(FILE *to, const tune_settings *settings, con
                 "%-15sselecting the best of %s, without tuning, leaves %.0f%% of the base model's variance (from "
                 "about %.0f samples)\n",
                 "", reached, 100 * found.variance, found.effective);
-    if (!isfinite(found.variance) || (*run->quality && found.effective < TUNE_FEWEST_JUDGED))
-        fprintf(to, "%-15stoo few base samples are as good to compare %s; look at the tuned ones for flaws\n", "",
-                isfinite(found.variance) ? "their quality" : "with");
+    if (!isfinite(found.variance) || (asked && *run->quality && found.effective < TUNE_FEWEST_JUDGED))
+        fprintf(
+            to,
+            "%-15stoo few base samples are as good, so there is no comparison%s; look at the tuned ones for flaws\n",
+            "", isfinite(found.variance) ? " of quality" : "");
     if (*run->selected_quality) fprintf(to, "%-15s%s\n", "", run->selected_quality);
     if (found.beyond)
         fprintf(to, "%-15sTied scores took the run beyond --best-of. If the samples have flaws, try a smaller one.\n",
