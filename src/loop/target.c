@@ -114,8 +114,8 @@ static rank rank_of(const orw_table *base, int prompt, double reward) {
     return (rank){(below + 0.5 * equal + 0.5) / count, fmax(equal, 1), count};
 }
 
-/* best_of[prompts_of(state)] become the N that ties call for, for the prompts of this batch. */
-static orw_status find_best_of(const orw_finetune_state *state, const orw_batch *batch, double *best_of) {
+/* Sets best_of[prompt] for each prompt of this batch: weight.best_of, raised where its base samples tie. */
+static orw_status raise_for_ties(const orw_finetune_state *state, const orw_batch *batch, double *best_of) {
     const orw_table *base = state->base_rewards;
     ORW_LOCAL(orw_free) double *rewards = calloc((size_t)base->rows + 1, sizeof *rewards);
     if (!rewards) return orw_error(ORW_ERR_SYSTEM, "no memory to rank the base model's rewards");
@@ -143,8 +143,9 @@ static double width_of(const group *self, int i) {
     return self->ranks ? self->ranks[(int)self->sample[i]].width : 1;
 }
 
-/* Where the stretch of F begins that sample i stands for. Halfway between two values of F, a rare reward would get a
- * part of the common one below it, and lead the run away from the base model's samples. */
+/* Where the stretch of F begins that sample i stands for. The gap is divided by the widths. If it were halved, a rare
+ * reward would get a part of the probability of a common one below it, and lead the run away from the base model's
+ * samples. */
 static double edge(const group *self, int i) {
     if (i == 0 || i == self->count) return i > 0;
     const double lower = width_of(self, i - 1), upper = width_of(self, i);
@@ -219,7 +220,7 @@ orw_status orw_target_weigh(orw_finetune_state *state, orw_batch *batch, double 
     ORW_LOCAL(orw_free) double *best_of = calloc((size_t)prompts_of(state), sizeof *best_of);
     ORW_LOCAL(orw_free) rank *ranks = calloc((size_t)size, sizeof *ranks);
     if (!room || !best_of || !ranks) return orw_error(ORW_ERR_SYSTEM, "no memory to weigh %d samples", size);
-    ORW_CALL(find_best_of(state, batch, best_of));
+    ORW_CALL(raise_for_ties(state, batch, best_of));
     state->target.win_rate = state->target.short_share = batch->tau = 0;
     for (int g = 0; g < groups; g++) {
         group own = {.f = room, .sample = room + size, .log_ratio = room + 2L * size, .ranks = mixed ? NULL : ranks};

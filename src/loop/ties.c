@@ -1,5 +1,6 @@
 /* ties.c - the target under a reward with ties. A tie counts as half a win, so the best of N wins less often than
- * N / (N + 1), and hardly more than half of the time if a pass is rare. The target is the selection that does. */
+ * N / (N + 1), and hardly more than half of the time if a pass is rare. The target selects from more samples, to keep
+ * that win rate. */
 #include <gsl/gsl_sort.h>
 #include <math.h>
 
